@@ -262,7 +262,7 @@ impl Chain {
         if let Some(thread) = self.till_place_mut(store, till)?.thread.take() {
             let TillNode { database, catalogue, .. } = thread.handle().clone();
             thread.kill().await;
-            // SQLite removes the log beside a file when it closes it, whosever log lies there by then.
+            // When SQLite closes a file it deletes the log next to it, even if that log already belongs to a new file.
             database.close().await?;
             catalogue.close().await?;
         }

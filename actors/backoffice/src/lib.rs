@@ -34,4 +34,3 @@ pub mod sign_in;
 pub mod tills;
 pub mod today;
 mod totals;
-mod word;

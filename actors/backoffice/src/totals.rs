@@ -10,12 +10,12 @@ use domain::receipt::ReceiptKind;
 use domain::receipt::account::MovementKind;
 use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
+use domain::word::word_of;
 use messages::v1::receipt::Receipt;
 use migrations::writes::Writes;
 use sea_orm::{DbErr, Value};
 
 use crate::bulk::{self, Shape};
-use crate::word::word;
 
 /// The number that stands for goods without VAT in the column of rates.
 const RATE_NONE: i64 = -1;
@@ -143,7 +143,7 @@ impl Totals {
             *taken.entry(TenderKind::Cash).or_default() -= receipt.change.minor();
         }
         for (tender, amount) in taken {
-            let sums = self.tenders.entry((day.clone(), word(&tender))).or_default();
+            let sums = self.tenders.entry((day.clone(), word_of(&tender).to_owned())).or_default();
             sums.receipts += 1;
             sums.add(receipt.kind, amount, 0);
         }

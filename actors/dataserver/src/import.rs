@@ -17,7 +17,9 @@ use domain::item::{self, FIELDS, Field, Item, Kind};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::vat::VatRate;
-use serde_json::{Map, Value, json};
+use serde::Deserialize;
+use serde::de::value::MapDeserializer;
+use serde_json::{Value, json};
 
 const UTF8_MARK: &[u8] = b"\xef\xbb\xbf";
 /// Longest first line, in bytes: more is not a list of our columns.
@@ -41,12 +43,15 @@ pub struct BadRow {
     pub why: String,
 }
 
+/// Of the columns of one field: only a range has two.
+type Places = [Option<usize>; 2];
+
 /// The rows of a file; each is an item, a bad row, or the end of reading.
 pub struct ItemRows {
     name: String,
     reader: csv::Reader<BufReader<File>>,
-    /// Where each column stands.
-    columns: HashMap<&'static str, usize>,
+    /// The fields that the file has, in their order, and where their columns stand.
+    fields: Vec<(&'static Field, Places)>,
     width: usize,
     decimal_comma: bool,
     record: ByteRecord,
@@ -75,12 +80,12 @@ impl ItemRows {
         let mut reader =
             csv::ReaderBuilder::new().delimiter(delimiter).flexible(true).has_headers(true).from_reader(input);
         let names = reader.byte_headers().map_err(|error| unreadable(std::io::Error::other(error)))?.clone();
-        let columns =
-            columns(&names).map_err(|(column, why)| FileError::Header { name: name.to_owned(), column, why })?;
+        let fields =
+            fields(&names).map_err(|(column, why)| FileError::Header { name: name.to_owned(), column, why })?;
         Ok(ItemRows {
             name: name.to_owned(),
             reader,
-            columns,
+            fields,
             width: names.len(),
             decimal_comma: delimiter == b';',
             record: ByteRecord::new(),
@@ -126,14 +131,12 @@ impl ItemRows {
             let why = format!("{} columns are expected, not {}", self.width, record.len());
             return Err(("row".to_owned(), why));
         }
-        let mut row = Map::new();
-        for field in FIELDS {
-            if let Some(value) = self.value(field, record)? {
-                row.insert(field.name.to_owned(), value);
-            }
+        let mut row: Vec<(&str, Value)> = Vec::with_capacity(self.fields.len());
+        for (field, places) in &self.fields {
+            row.extend(self.value(field, *places, record)?.map(|value| (field.name, value)));
         }
-        let item: Item =
-            serde_json::from_value(Value::Object(row)).map_err(|error| ("row".to_owned(), error.to_string()))?;
+        let item = Item::deserialize(MapDeserializer::new(row.into_iter()))
+            .map_err(|error: serde_json::Error| ("row".to_owned(), error.to_string()))?;
         item::check(&item).map_err(|broken| (broken.field.to_owned(), broken.why))?;
         match self.lines.insert(self.hasher.hash_one(&item.code.0), line) {
             Some(first) => Err(("code".to_owned(), format!("{} is already on line {first}", item.code))),
@@ -142,18 +145,18 @@ impl ItemRows {
     }
 
     /// What a row says of a field, as an item's JSON has it; `None` if it is left out.
-    fn value(&self, field: &Field, record: &ByteRecord) -> Result<Option<Value>, (String, String)> {
-        let cell = |column: &str| {
-            let bytes = self.columns.get(column).and_then(|index| record.get(*index)).unwrap_or_default();
+    fn value(&self, field: &Field, places: Places, record: &ByteRecord) -> Result<Option<Value>, (String, String)> {
+        let cell = |column: usize| {
+            let bytes = places[column].and_then(|place| record.get(place)).unwrap_or_default();
             let text = std::str::from_utf8(bytes).map_err(|_| "it is not UTF-8 text".to_owned());
             let value = text.and_then(|text| match text.trim() {
                 "" if !field.needed => Ok(None),
                 text => read(field.kind, text, self.decimal_comma).map(Some),
             });
-            value.map_err(|why| (column.to_owned(), why))
+            value.map_err(|why| (field.columns()[column].to_owned(), why))
         };
-        let Kind::Amounts([from, to]) = field.kind else { return cell(field.name) };
-        match (cell(from)?, cell(to)?) {
+        let Kind::Amounts([from, to]) = field.kind else { return cell(0) };
+        match (cell(0)?, cell(1)?) {
             (Some(from), Some(to)) => Ok(Some(json!([from, to]))),
             (None, None) => Ok(None),
             (Some(_), None) => Err((to.to_owned(), format!("it is empty, but {from} is not"))),
@@ -162,7 +165,7 @@ impl ItemRows {
     }
 }
 
-fn columns(names: &ByteRecord) -> Result<HashMap<&'static str, usize>, (String, String)> {
+fn fields(names: &ByteRecord) -> Result<Vec<(&'static Field, Places)>, (String, String)> {
     let known = || FIELDS.iter().flat_map(|field| field.columns().iter().map(move |name| (*name, field.needed)));
     let mut columns = HashMap::new();
     for (index, bytes) in names.iter().enumerate() {
@@ -178,7 +181,11 @@ fn columns(names: &ByteRecord) -> Result<HashMap<&'static str, usize>, (String, 
     }
     match known().find(|(name, needed)| *needed && !columns.contains_key(name)) {
         Some((name, _)) => Err((name.to_owned(), "this column is missing from the first line".to_owned())),
-        None => Ok(columns),
+        None => {
+            let places = |field: &Field| [0, 1].map(|column| columns.get(field.columns().get(column)?).copied());
+            let there = FIELDS.iter().map(|field| (field, places(field)));
+            Ok(there.filter(|(_, places)| places.iter().any(Option::is_some)).collect())
+        }
     }
 }
 

@@ -143,7 +143,7 @@ impl Till {
     }
 }
 
-/// Lines of the open receipt, and whose it is: whoever takes part in it has a look at them afterwards.
+/// Commands that change the lines of the open receipt or its customer. Participants look at the lines again after them.
 fn is_of_lines(command: &TillCommand) -> bool {
     use TillCommand as Do;
     matches!(

@@ -101,7 +101,7 @@ impl Devices {
         self.trouble = Some(Trouble { reason: reason.clone(), conflict: false, since });
     }
 
-    /// What whoever asked is told, after it is noted why the device did not do it.
+    /// Record why the device did not do its part. Returns the error for the caller.
     pub(crate) async fn not_done(&mut self, books: &mut Books, why: NotDone) -> TillError {
         match why {
             NotDone::Refused(reason) => {

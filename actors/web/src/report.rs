@@ -2,11 +2,14 @@
 
 pub mod export;
 pub mod render;
+mod rows;
 
 use domain::money::Money;
 use domain::quantity::Quantity;
 
 use crate::texts::{Words, spoken};
+
+pub use rows::Rows;
 
 /// Formats of files: their labels, and how an address asks for them.
 pub const FILES: [(&str, &str); 3] = [("CSV", "csv"), ("Excel", "xlsx"), ("JSON", "json")];

@@ -59,7 +59,7 @@ pub struct Table {
     pub empty: String,
 }
 
-/// A table that is made column by column, so that a head and what stands below it are one line. Each thing is a row.
+/// Builds a table column by column, so that a heading and its cells are defined in one line. Each thing becomes a row.
 pub struct TableOf<T> {
     things: Vec<T>,
     table: Table,
@@ -90,7 +90,7 @@ impl<T> TableOf<T> {
         self
     }
 
-    /// The table; `empty` stands there when there is no row.
+    /// The table, or the text `empty` if it has no rows.
     pub fn or(self, empty: String) -> Table {
         Table { empty, ..self.table }
     }

@@ -1,4 +1,4 @@
-//! Refusals: every visitor reads them in their own language, whoever refused.
+//! Every refusal is shown in the visitor's language, no matter which part of the server it comes from.
 
 use actix_web::body::{MessageBody, to_bytes};
 use actix_web::dev::ServiceResponse;
@@ -44,7 +44,7 @@ async fn text(body: impl MessageBody) -> String {
 }
 
 #[actix_web::test]
-async fn whoever_refuses_speaks_the_language_of_the_visitor() {
+async fn a_refusal_is_in_the_language_of_the_visitor() {
     let shop = ApiToken::new("a web shop", "a-token", Role::Shop);
     let doors = Data::new(Doors::new(Nobody, vec![shop], "session", false));
     let app = App::new().wrap(from_fn(in_language)).app_data(doors).configure(|config| {

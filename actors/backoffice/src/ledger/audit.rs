@@ -1,12 +1,11 @@
 //! Notes for loss prevention: few, so each is written by itself, by the id of its document.
 
+use domain::word::word_of;
 use link::apply::Outcome;
 use messages::v1::document::AuditNoted;
 use migrations::entity::{audit, shift};
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
 use uuid::Uuid;
-
-use crate::word::word;
 
 pub(super) async fn noted(
     transaction: &DatabaseTransaction,
@@ -27,7 +26,7 @@ pub(super) async fn noted(
         business_day: Set(shift.map_or_else(|| noted.at.date_naive(), |shift| shift.business_day)),
         at_ms: Set(noted.at.timestamp_millis()),
         offset_s: Set(i64::from(noted.at.offset().local_minus_utc())),
-        kind: Set(word(&noted.kind)),
+        kind: Set(word_of(&noted.kind).to_owned()),
         operator: Set(noted.operator.0),
         subject: Set(noted.subject),
         reason: Set(noted.reason),

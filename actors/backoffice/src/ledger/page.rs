@@ -1,6 +1,7 @@
 //! What a batch of receipts adds to the database: rows, sums, what came back, marked units, and what was put aside.
 
 use chrono::Timelike;
+use domain::word::word_of;
 use messages::codec::to_body;
 use messages::v1::document::ReceiptParked;
 use messages::v1::receipt::Receipt;
@@ -12,7 +13,6 @@ use super::parked::Parked;
 use super::returned::Returned;
 use crate::bulk::{self, Shape};
 use crate::totals::Totals;
-use crate::word::word;
 
 #[derive(Default)]
 pub(super) struct Page {
@@ -25,7 +25,7 @@ pub(super) struct Page {
 
 impl Page {
     pub(super) fn closed(&mut self, receipt: Receipt, body: Vec<u8>) {
-        self.row(&receipt, &word(&receipt.kind), body);
+        self.row(&receipt, word_of(&receipt.kind), body);
         self.totals.add(&receipt);
         self.marks.closed(&receipt);
         self.returned.add(receipt);

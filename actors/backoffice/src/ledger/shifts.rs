@@ -1,14 +1,13 @@
 //! Shifts and cash movements. They are few, so each is written by itself.
 
 use chrono::{DateTime, FixedOffset};
+use domain::word::word_of;
 use link::apply::Outcome;
 use messages::codec::to_body;
 use messages::v1::document::{CashMoved, ShiftClosed, ShiftOpened};
 use migrations::entity::{cash_movement, shift};
 use sea_orm::{ActiveModelTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, Set};
 use uuid::Uuid;
-
-use crate::word::word;
 
 fn key(store: &str, till: u32, shift: u32) -> (String, i64, i64) {
     (store.to_owned(), i64::from(till), i64::from(shift))
@@ -105,7 +104,7 @@ pub(super) async fn cash_moved(
         operator: Set(moved.operator.0),
         amount: Set(moved.amount.minor()),
         reason: Set(moved.reason),
-        kind: Set(word(&moved.kind)),
+        kind: Set(word_of(&moved.kind).to_owned()),
         offset_s: Set(offset(moved.at)),
     };
     cash_movement::Entity::insert(row).exec_without_returning(transaction).await?;

@@ -4,9 +4,9 @@ use futures_util::future::BoxFuture;
 use migrations::entity::audit::{Column as AuditColumn, Entity};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
-use web::report::{Column, Table};
+use web::report::{Column, Rows, Table};
 
-use super::rows::{DOCUMENTS_MAX, Rows, local_ms, money, not_too_many, numbers, text, within, word};
+use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, numbers, text, within, word};
 use super::{Arguments, Choice, Report, ReportError};
 
 const KIND: Choice = Choice {
@@ -55,13 +55,13 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             .text("till", |row| row.till)
             .text("shift", |row| row.shift)
             .column(Column::text("at"), |row| local_ms(row.at_ms, row.offset_s))
-            .column(Column::text("kind"), |row| word(row.kind.as_str()))
+            .word("kind", |row| row.kind.clone())
             .text("operator", |row| row.operator.clone())
             .column(Column::text("subject"), |row| subject(&row.kind, &row.subject))
             .text("reason", |row| row.reason.clone())
             .text("approver", |row| row.approver.clone().unwrap_or_default())
-            .column(Column::money("amount"), |row| money(row.amount))
+            .money("amount", |row| row.amount)
             .text("receipt", |row| row.receipt.map(receipt).unwrap_or_default());
-        Ok(made.table)
+        Ok(made.table())
     })
 }

@@ -5,7 +5,7 @@ use futures_util::future::BoxFuture;
 use sea_orm::DatabaseConnection;
 use web::report::Table;
 
-use super::rows::{of_receipts, receipts};
+use super::rows::{allowed, of_receipts, receipts};
 use super::{Arguments, Report, ReportError};
 
 pub const CANCELLED: Report = Report { name: "cancelled", by: &[], takes: &[], run };
@@ -13,6 +13,6 @@ pub const CANCELLED: Report = Report { name: "cancelled", by: &[], takes: &[], r
 fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
     Box::pin(async move {
         let found = receipts(database, "cancelled", arguments).await?;
-        Ok(of_receipts(found).allowed(&[Right::CancelReceipt]))
+        Ok(allowed(of_receipts(found), &[Right::CancelReceipt]))
     })
 }

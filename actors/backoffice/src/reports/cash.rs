@@ -7,7 +7,7 @@ use migrations::entity::cash_movement::{Column as MovementColumn, Entity as Move
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder};
 use web::report::{Cell, Column, Table};
 
-use super::rows::{local, local_ms, money, of_shifts, read_of, shifts, word};
+use super::rows::{local, local_ms, of_shifts, read_of, shifts};
 use super::{Arguments, Report, ReportError};
 
 pub const CASH: Report = Report { name: "cash", by: &[], takes: &[], run };
@@ -47,12 +47,12 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
         }
         let made = of_shifts(rows, |(shift, ..)| shift)
             .column(Column::text("at"), |(_, at, ..)| at.clone())
-            .column(Column::text("kind"), |(_, _, kind, ..)| word(kind.as_str()))
+            .word("kind", |(_, _, kind, ..)| kind.clone())
             .text("operator", |(_, _, _, operator, ..)| operator.clone())
             // Its parts are of different kinds, so their sum says nothing.
-            .column(Column::money("amount"), |(.., amount, _)| money(*amount))
+            .money("amount", |(.., amount, _)| *amount)
             .text("note", |(.., note)| note.clone());
-        Ok(made.table)
+        Ok(made.table())
     })
 }
 

@@ -10,7 +10,7 @@ use messages::v1::receipt::Receipt;
 use migrations::entity::receipt::{Column as ReceiptColumn, Entity, Model};
 use migrations::entity::shift;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
-use web::report::{Cell, Column, Table};
+use web::report::{Column, Table};
 
 use super::rows::{of_shifts, read_of, shifts, text, word};
 use super::{Arguments, Report, ReportError};
@@ -47,10 +47,10 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
         }
         let result = |found: &str| if [OK, MISSING].contains(&found) { word(found) } else { text(found) };
         let made = of_shifts(rows, |(shift, ..)| shift)
-            .column(Column::count("receipts"), |(_, receipts, _)| Cell::Count(*receipts))
+            .count("receipts", |(_, receipts, _)| *receipts)
             .text("number", |(.., finding)| finding.number.clone())
             .column(Column::text("result"), |(.., finding)| result(&finding.text));
-        Ok(made.table)
+        Ok(made.table())
     })
 }
 

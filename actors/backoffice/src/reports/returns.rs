@@ -6,7 +6,7 @@ use messages::v1::receipt::Receipt;
 use sea_orm::DatabaseConnection;
 use web::report::Table;
 
-use super::rows::{numbers, of_receipts, receipts};
+use super::rows::{allowed, numbers, of_receipts, receipts};
 use super::{Arguments, Choice, Report, ReportError};
 
 const WITHOUT_RECEIPT: Choice = Choice { name: "without_receipt", values: &["yes"] };
@@ -30,6 +30,6 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             (None, Some(code)) => format!("fiscal document {} of {}", code.number, code.device),
             (None, None) => String::new(),
         };
-        Ok(of_receipts(found).text("sale", |(_, receipt)| sale(receipt)).allowed(&RIGHTS))
+        Ok(allowed(of_receipts(found).text("sale", |(_, receipt)| sale(receipt)), &RIGHTS))
     })
 }

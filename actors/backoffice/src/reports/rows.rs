@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use chrono::{DateTime, FixedOffset};
-use domain::money::Money;
 use domain::rights::Right;
 use messages::codec::from_body;
 use messages::v1::receipt::{Approved, Receipt};
@@ -13,7 +12,7 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
-use web::report::{Cell, Column, Table};
+use web::report::{Cell, Column, Rows, Table};
 
 use super::{Arguments, ReportError};
 
@@ -24,41 +23,6 @@ pub(super) const SHIFTS_MAX: usize = 5_000;
 /// Uids of one question to the database.
 const UIDS_MAX: usize = 1_000;
 
-/// A report that is made column by column, so that a column and its cells are one line. Each thing is a row.
-pub(super) struct Rows<T> {
-    things: Vec<T>,
-    pub(super) table: Table,
-}
-
-impl<T> Rows<T> {
-    pub(super) fn new(things: Vec<T>) -> Rows<T> {
-        let rows = things.iter().map(|_| Vec::new()).collect();
-        Rows { things, table: Table { columns: Vec::new(), rows } }
-    }
-
-    pub(super) fn column(mut self, column: Column, cell: impl Fn(&T) -> Cell) -> Rows<T> {
-        self.table.columns.push(column);
-        for (row, thing) in self.table.rows.iter_mut().zip(&self.things) {
-            row.push(cell(thing));
-        }
-        self
-    }
-
-    pub(super) fn text<S: ToString>(self, name: &'static str, value: impl Fn(&T) -> S) -> Rows<T> {
-        self.column(Column::text(name), |thing| Cell::Text(value(thing).to_string()))
-    }
-
-    /// Numbers whose sum over all rows says something.
-    pub(super) fn count(self, name: &'static str, value: impl Fn(&T) -> i64) -> Rows<T> {
-        self.column(Column { summed: true, ..Column::count(name) }, |thing| Cell::Count(value(thing)))
-    }
-
-    /// Money whose sum over all rows says something.
-    pub(super) fn money<M: Into<Option<i64>>>(self, name: &'static str, minor: impl Fn(&T) -> M) -> Rows<T> {
-        self.column(Column { summed: true, ..Column::money(name) }, |thing| money(minor(thing)))
-    }
-}
-
 pub(super) fn text(text: impl Into<String>) -> Cell {
     Cell::Text(text.into())
 }
@@ -68,17 +32,12 @@ pub(super) fn word(word: impl Into<String>) -> Cell {
     Cell::Word(word.into())
 }
 
-/// Nothing, if there is no amount.
-pub(super) fn money(minor: impl Into<Option<i64>>) -> Cell {
-    minor.into().map_or_else(|| text(""), |minor| Cell::Money(Money::from_minor(minor)))
-}
-
 /// Local time of the till.
 pub(super) fn local(at: DateTime<FixedOffset>) -> Cell {
     text(at.format("%Y-%m-%d %H:%M:%S").to_string())
 }
 
-/// The same; nothing, if there is no time.
+/// Local time of the till; empty if there is none.
 pub(super) fn local_ms(at_ms: impl Into<Option<i64>>, offset_s: i64) -> Cell {
     let offset = i32::try_from(offset_s).ok().and_then(FixedOffset::east_opt);
     match (at_ms.into().and_then(DateTime::from_timestamp_millis), offset) {
@@ -145,21 +104,20 @@ pub(super) fn of_receipts(found: Vec<(Model, Receipt)>) -> Rows<(Model, Receipt)
         .text("operator", |(_, receipt)| receipt.operator.0.clone())
 }
 
-impl Rows<(Model, Receipt)> {
-    /// The end of such a report: the total, and who allowed these acts and why.
-    pub(super) fn allowed(self, rights: &[Right]) -> Table {
-        let joined = |receipt: &Receipt, part: fn(&Approved) -> &str| {
-            let of =
-                receipt.approvals.iter().filter(|approved| rights.iter().any(|right| approved.right == right.name()));
-            let mut parts: Vec<&str> = of.map(part).filter(|part| !part.is_empty()).collect();
-            parts.dedup();
-            parts.join(", ")
-        };
-        self.money("total", |(row, _)| row.total)
-            .text("approver", |(_, receipt)| joined(receipt, |approved| &approved.approver.0))
-            .text("reason", |(_, receipt)| joined(receipt, |approved| &approved.reason))
-            .table
-    }
+/// The end of such a report: the total, and who allowed these acts and why.
+pub(super) fn allowed(report: Rows<(Model, Receipt)>, rights: &[Right]) -> Table {
+    let joined = |receipt: &Receipt, part: fn(&Approved) -> &str| {
+        let of = receipt.approvals.iter().filter(|approved| rights.iter().any(|right| approved.right == right.name()));
+        let mut parts: Vec<&str> = of.map(part).filter(|part| !part.is_empty()).collect();
+        parts.dedup();
+        parts.join(", ")
+    };
+    report
+        .money("total", |(row, _)| row.total)
+        .summed()
+        .text("approver", |(_, receipt)| joined(receipt, |approved| &approved.approver.0))
+        .text("reason", |(_, receipt)| joined(receipt, |approved| &approved.reason))
+        .table()
 }
 
 /// "S0012/3/1045" by uid, of those that are here.

@@ -10,9 +10,9 @@ use chrono::NaiveDate;
 use futures_util::future::BoxFuture;
 use sea_orm::sea_query::{Expr, Order, Query, SelectStatement};
 use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr, ExprTrait, QueryResult, Statement};
-use web::report::{Cell, Column, Table};
+use web::report::{Cell, Column, Rows, Table};
 
-use super::rows::{Rows, within};
+use super::rows::within;
 use super::{Arguments, Report, ReportError};
 use crate::totals::rate_of_number;
 
@@ -108,11 +108,14 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             .column(Column::text(shape.by), |sold| key(&sold.key))
             .column(Column { summed, ..Column::count(shape.counted()) }, |sold| Cell::Count(sold.counted))
             .money("sales", |sold| sold.sales)
+            .summed()
             .money("returns", |sold| sold.returns)
-            .money("net", |sold| sold.sales - sold.returns);
+            .summed()
+            .money("net", |sold| sold.sales - sold.returns)
+            .summed();
         // "vat" is the key's name when the report is made by rate, so there the amount is called "vat_amount".
         let vat = if by == "vat" { "vat_amount" } else { "vat" };
-        Ok(if shape.has_vat() { made.money(vat, |sold| sold.vat).table } else { made.table })
+        Ok(if shape.has_vat() { made.money(vat, |sold| sold.vat).summed().table() } else { made.table() })
     })
 }
 

@@ -27,15 +27,24 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             .column(Column::text("closed"), |(shift, _)| local_ms(shift.closed_ms, shift.offset_s))
             .text("operator", |(shift, _)| shift.operator.clone())
             .count("receipts", |(_, made)| made.receipts)
+            .summed()
             .money("sales", |(_, made)| made.sales)
+            .summed()
             .money("returns", |(_, made)| made.returns)
+            .summed()
             .money("net", |(_, made)| made.sales - made.returns)
+            .summed()
             .count("cancelled", |(_, made)| made.cancelled)
+            .summed()
             .money("cancelled_total", |(_, made)| made.cancelled_total)
+            .summed()
             .money("expected", |(_, made)| made.expected)
+            .summed()
             .money("counted", |(shift, _)| shift.counted)
-            .money("over_short", |(shift, _)| shift.over_short);
-        Ok(made.table)
+            .summed()
+            .money("over_short", |(shift, _)| shift.over_short)
+            .summed();
+        Ok(made.table())
     })
 }
 

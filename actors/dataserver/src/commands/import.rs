@@ -4,12 +4,12 @@
 
 use std::path::PathBuf;
 
-use crate::requests::{ImportItems, ImportPhase};
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
 use program::office::Office;
 
 use super::publish;
+use crate::requests::{ImportItems, ImportPhase};
 
 #[derive(Debug, Args)]
 pub struct Import {

@@ -2,6 +2,7 @@
 
 use clap::{Args, Subcommand};
 use domain::ids::OperatorNumber;
+use domain::word::word_of;
 use messages::v1::catalogue::Role;
 use program::commands::one_of;
 use program::office::Office;
@@ -47,18 +48,10 @@ pub enum What {
     },
 }
 
-fn word(role: Role) -> &'static str {
-    match role {
-        Role::Cashier => "cashier",
-        Role::SeniorCashier => "senior_cashier",
-        Role::StoreAdmin => "store_admin",
-    }
-}
-
 pub(super) async fn run(Operator { what }: Operator) -> anyhow::Result<()> {
     match what {
         What::Put { number, name, role, pin, card, at } => {
-            let told = format!("{name} signs on as {number} ({})", word(role));
+            let told = format!("{name} signs on as {number} ({})", word_of(&role));
             let operator = NewOperator { number: OperatorNumber(number), name, pin, role, card };
             let put = PutOperators { operators: vec![operator] };
             publish(&at, async |change, _| Ok(change.put_operators.ask(put).await??)).await?;
@@ -82,7 +75,7 @@ async fn list(at: &Office) -> anyhow::Result<()> {
         let people = browse::operators(&database.reader, after.as_deref(), browse::PAGE_ROWS_MAX).await?;
         for person in &people {
             let card = if person.card_hash.is_some() { "  (card)" } else { "" };
-            println!("{}  {}  {}{card}", person.number, person.name, word(person.role));
+            println!("{}  {}  {}{card}", person.number, person.name, word_of(&person.role));
         }
         if people.len() < browse::PAGE_ROWS_MAX {
             return Ok(database.close().await?);

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use chrono::FixedOffset;
 use domain::ledger::{AccountId, AccountKind, NEVER, TransferId};
-use domain::money::Money;
-use web::report::{Cell, Column, Table};
+use web::report::{Rows, Table};
 use web::texts::Words;
 
 use super::words::{amount_text, card_word, day_text, kind_word, masked, move_word, operation_text, wallet_word};
@@ -34,44 +33,6 @@ pub(crate) fn numbered(words: &Words, key: &str, number: impl ToString) -> Strin
     words.with(key, [("number", number.to_string().into())])
 }
 
-/// A list in the making, column by column.
-struct List<T> {
-    items: Vec<T>,
-    table: Table,
-}
-
-fn list<T>(items: impl IntoIterator<Item = T>) -> List<T> {
-    let items: Vec<T> = items.into_iter().collect();
-    let rows = items.iter().map(|_| Vec::new()).collect();
-    List { items, table: Table { columns: Vec::new(), rows } }
-}
-
-impl<T> List<T> {
-    fn column(mut self, column: Column, cell: impl Fn(&T) -> Cell) -> List<T> {
-        self.table.columns.push(column);
-        self.table.rows.iter_mut().zip(&self.items).for_each(|(row, item)| row.push(cell(item)));
-        self
-    }
-
-    fn text(self, name: &'static str, text: impl Fn(&T) -> String) -> List<T> {
-        self.column(Column::text(name), |item| Cell::Text(text(item)))
-    }
-
-    /// Words that programs know as well.
-    fn word(self, name: &'static str, word: impl Fn(&T) -> &'static str) -> List<T> {
-        self.column(Column::text(name), |item| Cell::Word(word(item).to_owned()))
-    }
-
-    fn count<N: TryInto<i64>>(self, name: &'static str, count: impl Fn(&T) -> N) -> List<T> {
-        self.column(Column::count(name), |item| Cell::Count(count(item).try_into().unwrap_or(i64::MAX)))
-    }
-
-    /// In minor units.
-    fn money(self, name: &'static str, minor: impl Fn(&T) -> i64) -> List<T> {
-        self.column(Column::money(name), |item| Cell::Money(Money::from_minor(minor(item))))
-    }
-}
-
 pub fn state_text(words: &Words, customer: &Customer) -> String {
     match customer.forward {
         Some(into) => numbered(words, "state-merged", into),
@@ -94,39 +55,39 @@ pub fn customers(words: &Words, customers: &[Customer]) -> Table {
     let wallets = |customer: &Customer| {
         customer.wallets.iter().map(|held| words.word(wallet_word(held.wallet))).collect::<Vec<_>>().join(", ")
     };
-    list(customers)
+    Rows::new(customers)
         .text("customer", |customer| customer.owner.to_string())
         .text("name", |customer| customer.name.clone())
         .text("cards_and_phones", |customer| numbers(customer))
         .text("wallets", |customer| wallets(customer))
         .text("tier", |customer| customer.tier.clone())
         .text("state", |customer| state_text(words, customer))
-        .table
+        .table()
 }
 
 pub fn sums(words: &Words, sums: &BTreeMap<(u32, AccountKind), Sum>) -> Table {
-    list(sums)
+    Rows::new(sums)
         .text("asset", |((asset, _), _)| asset.to_string())
         .text("kind", |((_, kind), _)| kind_word(words, *kind))
         .count("accounts", |(_, sum)| sum.accounts)
         .money("balance", |(_, sum)| i64::try_from(sum.balance).unwrap_or(i64::MAX))
-        .table
+        .table()
 }
 
 /// `whole`: also show numbers that are as good as money in full.
 pub fn cards(words: &Words, customer: &Customer, whole: bool) -> Table {
     let is_whole = whole || !is_bearers(customer);
-    list(&customer.cards)
+    Rows::new(&customer.cards)
         .text("number", |card| if is_whole { card.number.clone() } else { masked(&card.number) })
         .word("state", |card| card_word(card.state))
         .text("limit_of_a_day", |card| {
             card.day_max.map_or_else(|| words.say("limit-none"), |most| amount_text(words, most))
         })
-        .table
+        .table()
 }
 
 pub fn wallets(wallets: &[WalletNow]) -> Table {
-    list(wallets)
+    Rows::new(wallets)
         .word("wallet", |now| wallet_word(now.wallet))
         .text("asset", |now| now.asset.to_string())
         .money("balance", |now| now.balance)
@@ -137,7 +98,7 @@ pub fn wallets(wallets: &[WalletNow]) -> Table {
         .money("pending", |now| now.pending)
         .money("owed", |now| now.owed)
         .money("credit_limit", |now| now.limit)
-        .table
+        .table()
 }
 
 pub fn lots(words: &Words, wallets: &[WalletNow], names: &Names) -> Table {
@@ -150,7 +111,7 @@ pub fn lots(words: &Words, wallets: &[WalletNow], names: &Names) -> Table {
         true => day_text(words, lot.slice.activates_on),
         false => String::new(),
     };
-    list(wallets.iter().flat_map(|now| now.lots.iter().map(move |lot| (now, lot))))
+    Rows::new(wallets.iter().flat_map(|now| now.lots.iter().map(move |lot| (now, lot))))
         .word("wallet", |(now, _)| wallet_word(now.wallet))
         .text("asset", |(now, _)| now.asset.to_string())
         .text("place", |(_, lot)| place(lot))
@@ -159,7 +120,7 @@ pub fn lots(words: &Words, wallets: &[WalletNow], names: &Names) -> Table {
         .text("active_from", |(_, lot)| active_from(lot))
         .text("last_day", |(_, lot)| day_text(words, lot.slice.expires_on))
         .count("campaign", |(_, lot)| lot.slice.campaign)
-        .table
+        .table()
 }
 
 /// Whether a store may spend it, or it is set aside because the store was lost.
@@ -173,13 +134,13 @@ pub fn exposure(words: &Words, wallets: &[WalletNow], names: &Names) -> Table {
         let spendable = now.stores.iter().map(move |(store, amount)| (now, *store, *amount, false));
         spendable.chain(now.quarantined.iter().map(move |(store, amount)| (now, *store, *amount, true)))
     });
-    list(parts)
+    Rows::new(parts)
         .text("store", |(_, store, ..)| names.name(words, *store))
         .word("wallet", |(now, ..)| wallet_word(now.wallet))
         .text("asset", |(now, ..)| now.asset.to_string())
         .text("what", |(.., is_set_aside)| right_text(words, *is_set_aside))
         .money("amount", |(_, _, amount, _)| *amount)
-        .table
+        .table()
 }
 
 /// Whose account it is, in a word.
@@ -201,7 +162,7 @@ pub fn account_text(words: &Words, id: AccountId, names: &Names) -> String {
 }
 
 pub fn statement(words: &Words, lines: &[Line], names: &Names, offset: FixedOffset) -> Table {
-    list(lines)
+    Rows::new(lines)
         .text("at", |line| line.at_ms.map_or_else(|| day_text(words, line.day), |at_ms| words.time(at_ms, offset)))
         .text("movement", |line| move_word(words, line.code))
         .text("other_side", |line| account_text(words, line.other, names))
@@ -211,7 +172,7 @@ pub fn statement(words: &Words, lines: &[Line], names: &Names, offset: FixedOffs
         .money("balance", |line| line.balance)
         .text("operation", |line| operation_text(line.id.operation()))
         .count("block", |line| line.block)
-        .table
+        .table()
 }
 
 pub fn holds(words: &Words, holds: &[OpenHold], made: &[(TransferId, i64)], now_ms: i64, offset: FixedOffset) -> Table {
@@ -219,7 +180,7 @@ pub fn holds(words: &Words, holds: &[OpenHold], made: &[(TransferId, i64)], now_
     let time =
         |at_ms: Option<i64>, without: &str| at_ms.map_or_else(|| words.say(without), |at_ms| words.time(at_ms, offset));
     let ends = |in_ms: u64| now_ms.saturating_add(i64::try_from(in_ms).unwrap_or(i64::MAX));
-    list(holds)
+    Rows::new(holds)
         .text("operation", |hold| operation_text(hold.id.operation()))
         .text("customer", |hold| hold.account.owner().to_string())
         .text("wallet", |hold| hold.account.kind().map_or_else(String::new, |kind| kind_word(words, kind)))
@@ -227,7 +188,7 @@ pub fn holds(words: &Words, holds: &[OpenHold], made: &[(TransferId, i64)], now_
         .text("since", |hold| time(made(hold), "time-unknown"))
         .text("age", |hold| made(hold).map_or_else(String::new, |at_ms| words.ago(at_ms, now_ms)))
         .text("ends", |hold| time(hold.ends_in_ms.map(ends), "never"))
-        .table
+        .table()
 }
 
 pub fn stores(words: &Words, peers: &[PeerStanding], names: &Names, now: Now) -> Table {
@@ -246,7 +207,7 @@ pub fn stores(words: &Words, peers: &[PeerStanding], names: &Names, now: Now) ->
         words.with("heard-ago", [("time", ago.into())])
     };
     let tills = |peer: &PeerStanding| peer.tills.iter().map(u32::to_string).collect::<Vec<_>>().join(", ");
-    list(peers)
+    Rows::new(peers)
         .text("store", |peer| names.name(words, peer.store))
         .count("number", |peer| peer.store)
         .text("state", |peer| words.say(state(peer)))
@@ -256,40 +217,40 @@ pub fn stores(words: &Words, peers: &[PeerStanding], names: &Names, now: Now) ->
         .count("to_tell", |peer| peer.down_next.saturating_sub(peer.applied))
         .text("tills_to_be_heard", |peer| if peer.recovering { tills(peer) } else { String::new() })
         .text("tills", |peer| tills(peer))
-        .table
+        .table()
 }
 
 pub fn leases(words: &Words, leases: &[Lease], names: &Names) -> Table {
-    list(leases)
+    Rows::new(leases)
         .text("store", |lease| names.name(words, lease.store))
         .text("what", |lease| right_text(words, lease.quarantined))
         .text("wallet", |lease| kind_word(words, lease.wallet))
         .text("asset", |lease| lease.asset.to_string())
         .count("customers", |lease| lease.accounts)
         .money("amount", |lease| lease.amount)
-        .table
+        .table()
 }
 
 pub fn alerts(words: &Words, alerts: &[Alert], names: &Names, offset: FixedOffset) -> Table {
-    list(alerts)
+    Rows::new(alerts)
         .text("number", |alert| alert.number.to_string())
         .text("at", |alert| words.time(alert.wall_ms, offset))
         .text("store", |alert| names.name(words, alert.store))
         .text("what", |alert| alert.sentence.clone())
         .text("operation", |alert| operation_text(alert.operation))
-        .table
+        .table()
 }
 
 pub fn budgets(words: &Words, budgets: &[BudgetNow]) -> Table {
     let or_none =
         |minor: Option<i64>| minor.map_or_else(|| words.say("budget-none"), |minor| amount_text(words, minor));
-    list(budgets)
+    Rows::new(budgets)
         .count("campaign", |now| now.campaign)
         .text("asset", |now| now.asset.to_string())
         .money("given", |now| now.given)
         .text("budget", |now| or_none(now.budget))
         .text("left", |now| or_none(now.budget.map(|budget| budget - now.given)))
-        .table
+        .table()
 }
 
 /// What was requested, as a sentence without its full stop.
@@ -321,13 +282,13 @@ pub fn requests<'a>(
         RequestState::Done { by } => words.with("request-allowed", [("name", by.0.as_str().into())]),
         RequestState::Refused { by } => words.with("request-refused", [("name", by.0.as_str().into())]),
     };
-    list(requests)
+    Rows::new(requests)
         .text("operation", |request| operation_text(request.operation))
         .text("at", |request| words.time(request.wall_ms, offset))
         .text("asked_by", |request| request.by.0.clone())
         .text("what", |request| asked_text(words, &request.what, names))
         .text("state", |request| state(request))
-        .table
+        .table()
 }
 
 /// With full numbers: anyone who has the file can spend the money.
@@ -336,10 +297,10 @@ pub fn gift_cards(words: &Words, cards: &[(Customer, Option<WalletNow>)]) -> Tab
         let lots = wallet.iter().flat_map(|now| &now.lots);
         lots.map(|lot| lot.slice.expires_on).max().unwrap_or(NEVER)
     };
-    list(cards)
+    Rows::new(cards)
         .text("number", |(card, _)| card.cards.first().map(|card| card.number.clone()).unwrap_or_default())
         .money("balance", |(_, wallet)| wallet.as_ref().map_or(0, |now| now.balance))
         .text("last_day", |(_, wallet)| day_text(words, last_day(wallet)))
         .text("state", |(card, _)| state_text(words, card))
-        .table
+        .table()
 }

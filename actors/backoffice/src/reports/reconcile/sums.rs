@@ -6,10 +6,9 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
+use domain::word::word_of;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-
-use crate::word::word;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct BothWays {
@@ -100,7 +99,7 @@ impl Sums {
             tenders.entry(*tender).or_default().1 = *made;
         }
         for (tender, (said, made)) in tenders {
-            differ(&word(&tender), said, made, &mut differences);
+            differ(word_of(&tender), said, made, &mut differences);
         }
 
         let mut rates: BTreeMap<VatRate, [(BothWays, BothWays); 2]> = BTreeMap::new();
