@@ -4,6 +4,7 @@ mod bad_input;
 #[allow(dead_code)]
 mod effort;
 mod faultproxy;
+mod features;
 mod outages;
 mod processes;
 mod random_shifts;

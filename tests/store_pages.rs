@@ -15,10 +15,10 @@ use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
 use runtime::clock::Clock;
-use runtime::ops::OpsToken;
 use scales::keeper::ScaleSettings;
 use store_node::chain::{Chain, ChainOptions};
-use store_node::nodes::{self, ServerNode, StorePages};
+use store_node::nodes::{self, ServerNode};
+use web::ops::OpsToken;
 use web::rights::{Right, Role};
 use web::site::Site;
 
@@ -71,13 +71,13 @@ impl Store {
         chain.put_barcode_rule(rule).await.expect("a rule");
         chain.put_items(vec![item(1, "Cheese <Old> & \"good\"", 10_000), item(2, "Ham", 20_000)]).await.expect("goods");
         let server: ServerNode = chain.store(&store).expect("it runs").clone();
-        let pages = StorePages::of(&server, clock, false, Some(PASSWORD)).await.expect("pages");
+        backoffice::sign_in::first(&server.database, Role::StoreAdmin, Some(PASSWORD)).await.expect("an admin");
         for role in Role::ALL {
             let made = backoffice::sign_in::put(&server.database, role.as_str(), role, PASSWORD).await;
             made.expect("a person");
         }
-        let site = pages.site().clone();
-        let address = nodes::serve_store("127.0.0.1:0", &LinkSettings::default(), &server, OpsToken::random(), pages)
+        let site = server.site.clone();
+        let address = nodes::serve_store("127.0.0.1:0", &LinkSettings::default(), &server, OpsToken::random(), false)
             .await
             .expect("it listens");
         let browser = Client::builder().redirect(redirect::Policy::none()).build().expect("a client");

@@ -1,56 +1,113 @@
-//! What the head office shows and the commands it takes: one row per feature in each list, in the order of the menu and
-//! of the help.
+//! The features of the head office, and what each needs from the others.
 
 use std::sync::Arc;
 
-use ::web::routes::Limits;
-use ::web::site::Site;
+use anyhow::Context;
 use backoffice::commands::TradeCommand;
+use backoffice::now::{TradePorts, TradeWatch};
 use backoffice::pages::Trade;
 use dataserver::commands::CatalogueCommand;
-use dataserver::pages::{Catalogue, Changes};
-use migrations::database::Database;
+use migrations::database::Location;
 use processing::commands::AccountsCommand;
+use processing::keeper::{Keeper, Making};
+use processing::machine::root::{Policy, Root};
 use processing::pages::Accounts;
-use program::commands::Commands;
-use runtime::clock::Clock;
+use processing::port::{AccountsPort, PortServer};
+use processing::root_side::{RootAnswers, RootTicks};
+use processing::turn::Queue;
+use program::feature::{Feature, Grown, Host, Links};
+use runtime::spec::{ChildSpec, StartError, Strategy};
 
-use crate::commands::OfficeCommand;
-use crate::settings::Settings;
-use crate::tiers;
-use crate::tree::Parts;
+use crate::settings::ProcessRole;
+use crate::tiers::{self, TierPorts, TierWatch};
+use crate::tree::Ground;
 
-/// A JSON body has room for ten thousand items; a form for a template of 20,000 bytes, all of them escaped, and two
-/// hundred keys.
-pub const LIMITS: Limits = Limits { json_bytes_max: 16 * 1024 * 1024, form_bytes_max: 128 * 1024 };
-
-pub fn site(settings: &Settings, database: &Database, clock: Clock, parts: &Parts) -> Site {
-    let (now, compare) = (parts.trade.clone(), Some(parts.downlinks.reference()));
-    let (reader, stores) = (database.reader.clone(), now.clone());
-    let features = vec![
-        backoffice::pages::feature(Trade { reader: reader.clone(), clock: clock.clone(), now, compare }),
-        dataserver::pages::feature(Catalogue {
-            reader: reader.clone(),
-            change: Changes::of(&parts.publisher),
-            imports: parts.imports.clone(),
-            data: Arc::new(settings.data.clone()),
-            stores: Arc::new(move || stores.borrow().stores.iter().map(|store| store.code.clone()).collect()),
-        }),
-        processing::pages::feature(Accounts {
-            root: parts.accounts.clone(),
-            clock: clock.clone(),
-            tier: tiers::port(reader, clock.clone()),
-        }),
-        ::web::operations::feature(),
-    ];
-    Site::new(&settings.name, clock, features)
+/// One row per feature, in the order of the menu and of `--help`.
+pub fn all() -> Vec<Feature<Ground>> {
+    vec![
+        Feature::after_links(trade).commands::<TradeCommand>(),
+        Feature::new(catalogue).commands::<CatalogueCommand>(),
+        Feature::new(accounts).commands::<AccountsCommand>().section::<AccountsPort>("accounts_port"),
+    ]
 }
 
-pub fn commands() -> Vec<Commands> {
-    vec![
-        Commands::of::<OfficeCommand>(),
-        Commands::of::<TradeCommand>(),
-        Commands::of::<CatalogueCommand>(),
-        Commands::of::<AccountsCommand>(),
-    ]
+/// `trade/watch` reads the trade for the pages. While it restarts they show what they had.
+fn trade(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
+    if ground.settings.does(ProcessRole::Web) {
+        let cluster = ground.cluster.clone();
+        let ports = TradePorts {
+            database: host.database.clone(),
+            clock: host.clock.clone(),
+            links: links.reference(),
+            elsewhere: Arc::new(move || cluster.iter().flat_map(|cluster| cluster.links.peers()).collect()),
+            committed: host.committed.clone(),
+            view: ground.trade.clone(),
+        };
+        host.tree.group("trade", Strategy::OneForOne);
+        host.tree.child(ChildSpec::of("trade/watch", "trade_watch", move || TradeWatch::new(ports.clone())));
+    }
+    let (reader, clock, now) = (host.database.reader.clone(), host.clock.clone(), ground.trade.subscribe());
+    Ok(Some(backoffice::pages::pages(Trade { reader, clock, now, compare: Some(links.reference()) })))
+}
+
+/// `catalogue/publisher` is the only writer of items, barcode rules, operators and till settings. It only acts on
+/// request, so every process has one.
+fn catalogue(host: &mut Host, ground: &Ground) -> Grown {
+    let trade = ground.trade.subscribe();
+    let stores = move || trade.borrow().stores.iter().map(|store| store.code.clone()).collect();
+    dataserver::tree::grow(host, ground.published.clone(), Arc::new(stores))
+}
+
+fn accounts(host: &mut Host, ground: &Ground) -> Grown {
+    if ground.settings.does(ProcessRole::Root) {
+        accounts_root(host, ground)?;
+    }
+    let (root, clock) = (ground.accounts.clone(), host.clock.clone());
+    host.answer = Arc::new(RootAnswers::new(root.clone(), Some(host.answer.clone())));
+    let tier = tiers::port(host.database.reader.clone(), clock.clone());
+    Ok(Some(processing::pages::pages(Accounts { root, clock, tier })))
+}
+
+/// | path | what it is | when it fails |
+/// | --- | --- | --- |
+/// | `accounts/book` | the root's book of customer accounts | reloaded; stores continue with the rights they hold |
+/// | `accounts/ticks` | everything in accounts that depends on time | restarted |
+/// | `accounts/port` | takes plain transfers, if the settings open it | restarted; programs connect again |
+/// | `accounts/tiers` | moves customers up and down by what they bought | restarted; checks all customers again |
+fn accounts_root(host: &mut Host, ground: &Ground) -> anyhow::Result<()> {
+    let empty = || Root::new(Policy::default());
+    let making = match ground.settings.location()? {
+        Location::File(_) => Making::in_file(host.folder.join(processing::FILE), empty, Root::restored),
+        Location::Postgres(url) => {
+            let listen = &ground.settings.listen;
+            let holder = format!("process {} at {listen} ({:08x})", std::process::id(), rand::random::<u32>());
+            Making::in_turn(Queue { url, holder }, empty, Root::restored)
+        }
+    };
+    let tiers = TierPorts {
+        database: host.database.clone(),
+        clock: host.clock.clone(),
+        accounts: ground.accounts.clone(),
+        committed: host.committed.clone(),
+        last_zone: ground.last_zone.clone(),
+    };
+    let tree = host.tree.group("accounts", Strategy::OneForOne);
+    // Nothing that a customer has expires before the day has ended in all stores.
+    let (ports, time) = (tiers.clone(), tiers.clock.in_zone(tiers.last_zone.subscribe()));
+    tree.child(ChildSpec::new("accounts/book", "keeper", move || {
+        let (ports, making, time) = (ports.clone(), making.clone(), time.clone());
+        async move {
+            ports.see_last_zone().await.map_err(StartError::new)?;
+            Ok(Keeper::new(making, ports.accounts, time))
+        }
+    }));
+    let door = ground.accounts.clone();
+    tree.child(ChildSpec::of("accounts/ticks", "root_ticks", move || RootTicks::new(door.clone())));
+    if let Some(port) = host.sections.get::<AccountsPort>() {
+        let port = port.open().with_context(|| format!("the accounts port {} cannot be opened", port.listen))?;
+        let server = PortServer { port, door: ground.accounts.clone() };
+        tree.child(ChildSpec::of("accounts/port", "port_server", move || server.clone()));
+    }
+    tree.child(ChildSpec::of("accounts/tiers", "tier_watch", move || TierWatch::new(tiers.clone())));
+    Ok(())
 }

@@ -2,13 +2,15 @@
 
 use std::process::ExitCode;
 
-use clap::Command;
+use hq_node::commands::OfficeCommand;
+use program::commands::Commands;
 
 /// The system's allocator never releases the 19 MiB that each thread once needed to check a password.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let program = Command::new("hq-node").version(env!("CARGO_PKG_VERSION"));
-    program::commands::main(program.about("The head office of a chain of shops"), &hq_node::features::commands())
+    let of_features = hq_node::features::all().into_iter().filter_map(|feature| feature.commands);
+    let commands: Vec<_> = [Commands::of::<OfficeCommand>()].into_iter().chain(of_features).collect();
+    program::commands::main("hq-node", "The head office of a chain of shops", &commands, std::env::args_os())
 }

@@ -4,39 +4,42 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ::web::doors::{ApiToken, Doors};
-use ::web::rights::Role;
-use ::web::server::Serve;
-use ::web::site::Site;
 use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
 use backoffice::health::answering;
 use backoffice::sign_in::{self, PeopleTable};
-use dataserver::pages::Changes;
-use link::admit::{Admit, KeysAndTokens, TokenTable};
+use dataserver::pages::{Catalogue, Changes};
+use link::admit::{KeysAndTokens, TokenTable};
 use link::apply::{Peer, PeerRole};
 use link::enrolment;
 use link::gate::Gate;
 use link::transport::{Acceptor, websocket};
 use link::trust::{self, authority::Authority};
 use migrations::ServerMigrator;
-use migrations::database::{Database, Location};
-use processing::keeper::{Door, Making};
-use processing::machine::root::{Policy, Root};
-use processing::turn::Queue;
+use migrations::database::Database;
+use processing::keeper::Door;
+use processing::machine::root::Root;
+use program::feature::Feature;
 use runtime::clock::Clock;
-use runtime::disk::Disk;
 use runtime::node::Node;
-use runtime::ops::{self, OpsState, OpsToken};
+use web::doors::{ApiToken, Doors};
+use web::ops::{self, OpsState, OpsToken};
+use web::rights::Role;
+use web::routes::Limits;
+use web::server::Serve;
+use web::site::Site;
 
 use crate::features;
 use crate::settings::{ProcessRole, Settings};
-use crate::tree::{self, Ground, Parts, Processes};
+use crate::tree::{self, Ground, Parts};
 
 /// Threads that serve pages. Most of the work is committing, which a single writer does.
 const HTTP_THREADS: usize = 2;
 /// If the accounts are not open by then, another process keeps them, or they will open later.
 const ACCOUNTS_WITHIN: Duration = Duration::from_secs(3);
+/// A JSON body has room for ten thousand items; a form for a template of 20,000 bytes, all of them escaped, and two
+/// hundred keys.
+const LIMITS: Limits = Limits { json_bytes_max: 16 * 1024 * 1024, form_bytes_max: 128 * 1024 };
 /// The session cookie for this kind of node.
 const COOKIE: &str = "openstore_hq";
 
@@ -47,7 +50,6 @@ pub struct HqNode {
     address: SocketAddr,
     database: Database,
     parts: Parts,
-    site: Site,
     first_password: Option<String>,
     is_encrypted: bool,
 }
@@ -60,6 +62,11 @@ impl HqNode {
 
     /// Start with `clock` as the shop's clock.
     pub async fn start_at(settings: Settings, clock: Clock) -> anyhow::Result<HqNode> {
+        HqNode::start_with(settings, clock, &features::all()).await
+    }
+
+    /// Start with another list of features than [`features::all`].
+    pub async fn start_with(settings: Settings, clock: Clock, features: &[Feature<Ground>]) -> anyhow::Result<HqNode> {
         let data = &settings.data;
         std::fs::create_dir_all(data)
             .with_context(|| format!("the data folder {} cannot be created", data.display()))?;
@@ -71,8 +78,6 @@ impl HqNode {
             true => sign_in::first(&database, Role::HqAdmin, settings.admin_password.as_deref()).await?,
             false => None,
         };
-        // It ends with the thread of this node.
-        tokio::task::spawn_local(Disk::of(data).tell());
         let tokens = TokenTable::new(database.clone());
         for store in &settings.stores {
             let peer = Peer { name: store.store.as_str().to_owned(), role: PeerRole::Store };
@@ -83,7 +88,7 @@ impl HqNode {
         let gate = Gate::new(database.clone(), authority, tree::me())?;
         let tls = settings.link.listener(&settings.listen, &gate)?;
         let admit = Arc::new(KeysAndTokens { gate: gate.clone(), tokens: settings.link.admitting(tokens) });
-        let (tree, parts) = tree::tree(ground(&settings, &at, &database, &clock, admit).await?);
+        let (tree, parts) = tree::tree(&settings, features, &database, clock, admit).await?;
         let node = tree.start().await;
         if settings.does(ProcessRole::Root) {
             // They are loaded in the background, or another process keeps them.
@@ -99,10 +104,8 @@ impl HqNode {
         let is_encrypted = settings.link.is_encrypted();
         let https = settings.https || is_encrypted;
         let doors = Doors::new(PeopleTable::new(database.clone()), machines, COOKIE, https);
-        let site = features::site(&settings, &database, clock, &parts);
-        let acceptor: Acceptor = parts.downlinks.reference();
+        let Parts { site, acceptor, .. } = parts.clone();
         let (links, pages) = (settings.does(ProcessRole::Gateway), settings.does(ProcessRole::Web));
-        let shown = site.clone();
         let serve = Serve {
             address: settings.listen.clone(),
             tls,
@@ -116,14 +119,14 @@ impl HqNode {
                     websocket::configure(config, acceptor.clone());
                 }
                 if pages {
-                    shown.configure(config, features::LIMITS);
+                    site.configure(config, LIMITS);
                 }
             }),
         };
         let serving = parts.http.ask(serve).await?;
         let address = serving.with_context(|| format!("the address {} cannot be listened on", settings.listen))?;
         tracing::info!(address = %address, data = %data.display(), "head office is up");
-        Ok(HqNode { node, address, database, parts, site, first_password, is_encrypted })
+        Ok(HqNode { node, address, database, parts, first_password, is_encrypted })
     }
 
     /// The address on which it listens.
@@ -139,7 +142,7 @@ impl HqNode {
 
     /// The actor that accepts the links of stores in this process.
     pub fn acceptor(&self) -> Acceptor {
-        self.parts.downlinks.reference()
+        self.parts.acceptor.clone()
     }
 
     /// The password that was generated for "admin", if this was the first start.
@@ -149,7 +152,7 @@ impl HqNode {
 
     /// Its pages.
     pub fn site(&self) -> &Site {
-        &self.site
+        &self.parts.site
     }
 
     pub fn node(&self) -> &Node {
@@ -167,7 +170,7 @@ impl HqNode {
 
     /// Changes what it publishes to the tills.
     pub fn changes(&self) -> Changes {
-        Changes::of(&self.parts.publisher)
+        self.site().ground::<Catalogue>().expect("a head office has a catalogue").change.clone()
     }
 
     /// Let a store link with `token`.
@@ -185,49 +188,5 @@ impl HqNode {
         if let Err(error) = self.database.close().await {
             tracing::warn!(error = %error, "the database was not closed in order");
         }
-    }
-}
-
-/// The part of the work that the settings give to this process.
-async fn ground(
-    settings: &Settings,
-    at: &Location,
-    database: &Database,
-    clock: &Clock,
-    admit: Arc<dyn Admit>,
-) -> anyhow::Result<Ground> {
-    let empty = || Root::new(Policy::default());
-    let book = match at {
-        Location::File(_) => Making::in_file(settings.data.join(processing::FILE), empty, Root::restored),
-        Location::Postgres(url) => {
-            let holder =
-                format!("process {} at {} ({:08x})", std::process::id(), settings.listen, rand::random::<u32>());
-            Making::in_turn(Queue { url: url.clone(), holder }, empty, Root::restored)
-        }
-    };
-    let port = match &settings.accounts_port {
-        Some(port) => Some(port.open().with_context(|| format!("the accounts port {} cannot be opened", port.listen))?),
-        None => None,
-    };
-    Ok(Ground {
-        database: database.clone(),
-        clock: clock.clone(),
-        admit,
-        accounts: settings.does(ProcessRole::Root).then_some(book),
-        port,
-        watches: settings.does(ProcessRole::Web),
-        processes: match &settings.nats {
-            None => None,
-            Some(nats) => Some(Processes {
-                cluster: crate::cluster::Cluster::connect(nats, &settings.listen).await?,
-                ingests: settings.does(ProcessRole::Ingest),
-            }),
-        },
-    })
-}
-
-impl std::fmt::Debug for HqNode {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("HqNode").field("address", &self.address).finish_non_exhaustive()
     }
 }

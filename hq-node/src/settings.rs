@@ -6,8 +6,9 @@ use link::admit::StoreToken;
 use link::settings::LinkSettings;
 use migrations::database::{Location, NotPostgres};
 use processing::port::AccountsPort;
+use program::feature::Feature;
 use program::office::{DATABASE_FILE, PREFIX};
-use program::settings::{self, SettingsError};
+use program::settings::{self, Sections, SettingsError};
 use serde::de::{Error as _, IntoDeserializer as _};
 use serde::{Deserialize, Deserializer};
 use web::doors::Machine;
@@ -18,13 +19,11 @@ pub struct Settings {
     /// Folder of the database and of files that are being imported.
     pub data: PathBuf,
     /// Address of its PostgreSQL database. Without it the database is a file in the data folder.
-    #[serde(default)]
     pub database: Option<String>,
     /// Which parts of a head office this process runs; all of them if omitted.
     #[serde(default = "all_roles", deserialize_with = "roles")]
     pub roles: Vec<ProcessRole>,
     /// Address of the NATS server through which the processes of one head office reach each other.
-    #[serde(default)]
     pub nats: Option<String>,
     /// Where the pages, the API and the stores' links are served.
     #[serde(default = "default_listen")]
@@ -36,14 +35,9 @@ pub struct Settings {
     #[serde(default)]
     pub https: bool,
     /// Gives access to the operations pages. Without it a random one that nobody knows is generated at each start.
-    #[serde(default)]
     pub ops_token: Option<String>,
     /// The password of "admin" at the first start. Without it one is generated and printed once.
-    #[serde(default)]
     pub admin_password: Option<String>,
-    /// Where plain transfers are accepted from the head office's own programs. Without it they are not accepted.
-    #[serde(default)]
-    pub accounts_port: Option<AccountsPort>,
     /// Machines that use the API.
     #[serde(default)]
     pub machines: Vec<Machine>,
@@ -53,6 +47,9 @@ pub struct Settings {
     /// How links are protected.
     #[serde(default)]
     pub link: LinkSettings,
+    /// The sections that belong to features.
+    #[serde(skip)]
+    pub sections: Sections,
 }
 
 /// A part of a head office's work.
@@ -109,10 +106,12 @@ impl Settings {
     }
 
     /// Read `file`, then variables such as `OPENSTORE_HQ__LISTEN`.
-    pub fn read(file: &Path) -> Result<Settings, SettingsError> {
-        let settings: Settings = settings::read(file, PREFIX)?;
+    pub fn read<N>(file: &Path, features: &[Feature<N>]) -> Result<Settings, SettingsError> {
+        let sections: Vec<_> = features.iter().filter_map(|feature| feature.section).collect();
+        let (own, sections) = settings::read(file, PREFIX, &sections)?;
+        let settings = Settings { sections, ..own };
         let machines = settings.machines.iter().map(|known| (known.machine.as_str(), &known.token));
-        let port = settings.accounts_port.iter().map(|port| ("accounts_port", &port.token));
+        let port = settings.sections.get::<AccountsPort>().map(|port| ("accounts_port", &port.token));
         if let Some((machine, _)) = machines.chain(port).find(|(_, token)| token.chars().count() < TOKEN_CHARS_MIN) {
             let reason = format!(
                 "the token of machine \"{machine}\" is too short: use at least {TOKEN_CHARS_MIN} random characters"

@@ -209,11 +209,15 @@ impl Chain {
             admit: Arc::new(OneToken(token.clone())),
             clock: self.clock_of(store),
             reconnect: RECONNECT,
+            kept: None,
             scales: scales.get(store).cloned().unwrap_or_default(),
             // Any till that shows the chain's token may link.
             tills: Vec::new(),
+            sections: Default::default(),
         };
-        let thread = NodeThread::start(&format!("store {store}"), move |_| ServerNode::start(parts)).await?;
+        let thread =
+            NodeThread::start(&format!("store {store}"), move |_| ServerNode::start(parts, crate::features::all()))
+                .await?;
         self.hub.up(store.as_str(), thread.handle().accept.clone());
         let line_up = self.place(store)?.line_up;
         if !line_up {
@@ -239,6 +243,7 @@ impl Chain {
             token: self.options.token.clone(),
             credentials: None,
             reconnect: RECONNECT,
+            kept: None,
             screen: None,
         };
         parts.settings.unknown_operators = self.options.unknown_operators;

@@ -19,14 +19,14 @@ use migrations::database::Database;
 use runtime::claim::Claim;
 use runtime::clock::Clock;
 use runtime::logging::{self, LogForm, LogTo};
-use runtime::ops::OpsToken;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use till::UnknownOperators;
 use till::records::{self, EndedReceipt};
+use web::ops::OpsToken;
 
 use crate::chain::{Chain, ChainOptions};
-use crate::nodes::{self, StorePages};
+use crate::nodes;
 use crate::settings::Settings;
 use shopper::Pace;
 
@@ -131,11 +131,11 @@ pub async fn run(runs_for: Option<Duration>, data: Option<PathBuf>, listen: &str
     }
     let store = StoreId::new(STORES[0])?;
     let own = chain.store(&store)?.clone();
-    let pages = StorePages::of(&own, Clock::system(), false, Some(PASSWORD)).await?;
+    backoffice::sign_in::first(&own.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
     let link = LinkSettings::default();
-    let door = match nodes::serve_store(STORE_LISTEN, &link, &own, ops_token.clone(), pages.clone()).await {
+    let door = match nodes::serve_store(STORE_LISTEN, &link, &own, ops_token.clone(), false).await {
         Ok(door) => door,
-        Err(_) => nodes::serve_store(ANY_PORT, &link, &own, ops_token.clone(), pages).await?,
+        Err(_) => nodes::serve_store(ANY_PORT, &link, &own, ops_token.clone(), false).await?,
     };
     let invitation = Invitation {
         store,

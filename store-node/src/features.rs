@@ -1,39 +1,42 @@
-//! The pages of a store server, one row per feature in the order of the menu, and the commands of a store's machines.
+//! The features of a store server, and what each needs from the others.
 
 use std::sync::Arc;
 
-use backoffice::pages::days::Days;
-use program::commands::Commands;
-use runtime::clock::Clock;
+use backoffice::pages::days::{self, Days};
+use program::feature::{Feature, Grown, Host, Links};
+use scales::ScalesGround;
 use scales::pages::Shelves;
-use web::site::Site;
 
-use crate::commands::MachineCommand;
-use crate::nodes::ServerNode;
+use crate::tree::Ground;
 
-pub fn site(server: &ServerNode, clock: &Clock) -> Site {
-    let reader = server.database.reader.clone();
-    let shop = server.shop.clone();
-    let tills = Arc::new(move || shop.borrow().tills.clone());
-    let features = vec![
-        scales::pages::feature(Shelves {
-            store: server.store.clone(),
-            reader: reader.clone(),
-            clock: clock.clone(),
-            shop: server.shop.clone(),
-            scales: server.scales.clone(),
-        }),
-        backoffice::pages::days::feature(Days {
-            store: server.store.clone(),
-            database: server.database.clone(),
-            clock: clock.clone(),
-            tills,
-        }),
-        web::operations::feature(),
-    ];
-    Site::new(&format!("Store {}", server.store), clock.clone(), features)
+/// One row per feature, in the order of the menu and of `--help`.
+pub fn all() -> Vec<Feature<Ground>> {
+    vec![Feature::new(accounts), Feature::after_links(scales), Feature::new(business_days)]
 }
 
-pub fn commands() -> Vec<Commands> {
-    vec![Commands::of::<MachineCommand>()]
+fn accounts(host: &mut Host, ground: &Ground) -> Grown {
+    processing::tree::grow(host, &ground.parts.store, &ground.accounts)
+}
+
+fn scales(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
+    let (store, clock, reader) = (ground.parts.store.clone(), host.clock.clone(), host.database.reader.clone());
+    let own = ScalesGround {
+        store: store.clone(),
+        database: ground.scales_database.clone(),
+        source: host.datasets.clone(),
+        bell: host.datasets_changed.clone(),
+        clock: clock.clone(),
+        scales: ground.parts.scales.clone(),
+        links: links.reference(),
+        tills: ground.parts.tills.clone(),
+        view: ground.shop.clone(),
+    };
+    let scales = scales::grow(&mut host.tree, own);
+    Ok(Some(scales::pages::pages(Shelves { store, reader, clock, shop: ground.shop.subscribe(), scales })))
+}
+
+fn business_days(host: &mut Host, ground: &Ground) -> Grown {
+    let (store, shop) = (ground.parts.store.clone(), ground.shop.subscribe());
+    let tills = Arc::new(move || shop.borrow().tills.clone());
+    Ok(Some(days::pages(Days { store, database: host.database.clone(), clock: host.clock.clone(), tills })))
 }

@@ -2,16 +2,20 @@
 
 use std::process::ExitCode;
 
-use clap::Command;
+use program::commands::Commands;
+use store_node::commands::MachineCommand;
 
 /// The system's allocator never releases the 19 MiB that each thread once needed to check a password.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let program = Command::new("store-node").version(env!("CARGO_PKG_VERSION"));
+    let of_features = store_node::features::all().into_iter().filter_map(|feature| feature.commands);
+    let commands: Vec<_> = [Commands::of::<MachineCommand>()].into_iter().chain(of_features).collect();
     program::commands::main(
-        program.about("Tills and the store server of a chain of shops"),
-        &store_node::features::commands(),
+        "store-node",
+        "Tills and the store server of a chain of shops",
+        &commands,
+        std::env::args_os(),
     )
 }

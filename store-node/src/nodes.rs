@@ -6,14 +6,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use ::web::doors::Doors;
-use ::web::rights::Role;
-use ::web::server::Serve;
-use ::web::site::Site;
 use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
 use backoffice::health::answering;
-use backoffice::sign_in::{self, PeopleTable};
+use backoffice::sign_in::PeopleTable;
+use chrono::Months;
 use devices::port::Connector;
 use domain::ids::{StoreId, TillId};
 use futures_util::FutureExt;
@@ -32,22 +29,26 @@ use migrations::database::{Database, Location};
 use migrations::{ScalesMigrator, ServerMigrator, TillMigrator};
 use processing::keeper::Door;
 use processing::machine::subordinate::Subordinate;
+use program::feature::Feature;
+use program::settings::Sections;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::Node;
-use runtime::ops::{self, OpsState, OpsToken};
 use runtime::reference::ActorRef;
-use scales::StoreScales;
 use scales::keeper::ScaleSettings;
 use scales::shop::ShopNow;
 use till::catalogue::Catalogue;
 use till::{Counter, DeviceFactory, ShowTill, TillSettings};
 use tokio::sync::watch;
+use web::doors::Doors;
+use web::ops::{self, OpsState, OpsToken};
+use web::server::Serve;
+use web::site::Site;
 
 use crate::pole::DisplayFactory;
+use crate::training;
 use crate::tree;
 use crate::tui::{Finder, ScreenOptions, Setting};
-use crate::{features, training};
 
 /// Back-off, at least and at most, for redialling a till's line to its store. It is short because a cashier is
 /// waiting.
@@ -78,6 +79,8 @@ pub struct TillParts {
     /// Used instead of the token by a till that was enrolled.
     pub credentials: Option<Arc<Credentials>>,
     pub reconnect: (Duration, Duration),
+    /// How long receipts are kept; `None`: for ever.
+    pub kept: Option<Months>,
     pub screen: Option<(ScreenOptions, watch::Sender<bool>)>,
 }
 
@@ -157,9 +160,12 @@ pub struct ServerParts {
     pub admit: Arc<dyn Admit>,
     pub clock: Clock,
     pub reconnect: (Duration, Duration),
+    /// How long receipts are kept; `None`: for ever.
+    pub kept: Option<Months>,
     pub scales: Vec<ScaleSettings>,
     /// The tills of the store that its settings name.
     pub tills: Vec<String>,
+    pub sections: Sections,
 }
 
 /// A running store server.
@@ -168,7 +174,6 @@ pub struct ServerNode {
     pub node: Node,
     /// Told what to serve, if anything.
     pub http: ActorRef<Serve>,
-    pub store: StoreId,
     pub accept: ActorRef<Accept>,
     pub line: ActorRef<uplink::SetLine>,
     pub link: ActorRef<uplink::Status>,
@@ -176,12 +181,12 @@ pub struct ServerNode {
     pub database: Database,
     /// Admits tills that were enrolled.
     pub gate: Gate,
-    pub scales: StoreScales,
+    pub site: Site,
     pub shop: watch::Receiver<Arc<ShopNow>>,
 }
 
 impl ServerNode {
-    pub async fn start(mut parts: ServerParts) -> anyhow::Result<ServerNode> {
+    pub async fn start(mut parts: ServerParts, features: Vec<Feature<tree::Ground>>) -> anyhow::Result<ServerNode> {
         let folder = store_folder(&parts.data, &parts.store);
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
         let at = &parts.database;
@@ -197,39 +202,7 @@ impl ServerNode {
         let file = folder.join("scales.sqlite");
         let scales = Database::open_sqlite::<ScalesMigrator>(&file).await;
         let scales = scales.with_context(|| format!("cannot open the database {}", file.display()))?;
-        Ok(tree::server(parts, database, scales, gate).await)
-    }
-}
-
-/// The pages of a store: their data, and who may see them.
-#[derive(Clone)]
-pub struct StorePages {
-    site: Site,
-    doors: Doors,
-    https: bool,
-    first_password: Option<String>,
-}
-
-impl StorePages {
-    /// If nobody may sign in yet, "admin" is created with this password or with a generated one.
-    pub async fn of(
-        server: &ServerNode,
-        clock: Clock,
-        https: bool,
-        admin_password: Option<&str>,
-    ) -> anyhow::Result<StorePages> {
-        let first_password = sign_in::first(&server.database, Role::StoreAdmin, admin_password).await?;
-        let doors = Doors::new(PeopleTable::new(server.database.clone()), Vec::new(), COOKIE, https);
-        Ok(StorePages { site: features::site(server, &clock), doors, https, first_password })
-    }
-
-    pub fn site(&self) -> &Site {
-        &self.site
-    }
-
-    /// The password that was generated for "admin", if this was the first start.
-    pub fn first_password(&self) -> Option<&str> {
-        self.first_password.as_deref()
+        tree::server(parts, &features, database, scales, gate).await
     }
 }
 
@@ -239,17 +212,18 @@ pub async fn serve_store(
     link: &LinkSettings,
     server: &ServerNode,
     token: OpsToken,
-    pages: StorePages,
+    https: bool,
 ) -> anyhow::Result<SocketAddr> {
     let ops = OpsState::new(server.node.clone(), token, |_| {}).needing(answering(&server.database));
     let (acceptor, gate) = (server.accept.clone(), server.gate.clone());
-    let (tls, https) = (link.listener(listen, &gate)?, pages.https);
+    let (tls, site) = (link.listener(listen, &gate)?, server.site.clone());
+    let doors = Doors::new(PeopleTable::new(server.database.clone()), Vec::new(), COOKIE, https);
     let routes = Arc::new(move |config: &mut ServiceConfig| {
-        config.app_data(Data::new(pages.doors.clone()));
+        config.app_data(Data::new(doors.clone()));
         ops::configure(config, ops.clone());
         enrolment::serve::configure(config, gate.clone());
         websocket::configure(config, acceptor.clone());
-        pages.site.configure(config, scales::pages::LIMITS);
+        site.configure(config, scales::pages::LIMITS);
     });
     serve(&server.http, Serve { address: listen.to_owned(), tls, https, threads: HTTP_THREADS, routes }).await
 }

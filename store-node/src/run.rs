@@ -4,10 +4,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
-use backoffice::sign_in::FIRST_NAME;
+use backoffice::sign_in::{self, FIRST_NAME};
 use devices::fiscal::{FiscalSettings, Login};
 use devices::port::{PortAddress, connector};
 use devices::sim::shtrih::EmulatorSettings;
+use domain::ids::TillId;
 use link::admit::StaticTokens;
 use link::transport::websocket::WebSocketDial;
 use link::trust::{self, credentials::Credentials};
@@ -15,18 +16,18 @@ use runtime::claim::{Claim, ClaimError};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::logging::{self, LogForm, LogTo};
-use runtime::ops::OpsToken;
 use till::{DeviceFactory, SagaStep, StepHook, TillSettings, UnknownOperators};
 use tokio::sync::watch;
+use web::ops::OpsToken;
+use web::rights::Role;
 
 use crate::chain;
 use crate::counter;
 use crate::demo::Invitation;
-use crate::nodes::{self, STORE_RECONNECT, ServerNode, ServerParts, StorePages, TILL_RECONNECT, TillNode, TillParts};
+use crate::nodes::{self, STORE_RECONNECT, ServerNode, ServerParts, TILL_RECONNECT, TillNode, TillParts};
 use crate::settings::{MachineRole, Settings, TillNodeSettings};
 use crate::tree::till_peer;
 use crate::tui::{Language, ScreenOptions};
-use domain::ids::TillId;
 
 /// What is logged if `RUST_LOG` is not set.
 const LOG_FILTER: &str = "info";
@@ -46,7 +47,7 @@ pub async fn machine(settings: Settings) -> anyhow::Result<()> {
         let tills = tills.collect::<Result<Vec<_>, _>>()?;
         let credentials = credentials(&nodes::store_folder(&settings.data, &settings.store))?;
         let dial = WebSocketDial::new(&own.hq).credentials(credentials.clone()).allow_plain(settings.link.allow_plain);
-        let node = ServerNode::start(ServerParts {
+        let parts = ServerParts {
             store: settings.store.clone(),
             data: settings.data.clone(),
             database: settings.server_location()?,
@@ -56,19 +57,20 @@ pub async fn machine(settings: Settings) -> anyhow::Result<()> {
             admit: settings.link.admitting(StaticTokens::new(tills.clone())),
             clock: Clock::system(),
             reconnect: STORE_RECONNECT,
+            kept: settings.kept(),
             scales: own
                 .scales
                 .iter()
                 .map(|scale| scale.scale().map_err(anyhow::Error::msg))
                 .collect::<Result<_, _>>()?,
             tills: tills.into_iter().map(|(peer, _)| peer.name).collect(),
-        })
-        .await?;
+            sections: settings.sections.clone(),
+        };
+        let node = ServerNode::start(parts, crate::features::all()).await?;
         let encrypted = settings.link.is_encrypted();
-        let pages =
-            StorePages::of(&node, Clock::system(), own.https || encrypted, own.admin_password.as_deref()).await?;
-        let made_up = pages.first_password().map(str::to_owned);
-        let address = nodes::serve_store(&settings.listen, &settings.link, &node, token.clone(), pages).await?;
+        let made_up = sign_in::first(&node.database, Role::StoreAdmin, own.admin_password.as_deref()).await?;
+        let https = own.https || encrypted;
+        let address = nodes::serve_store(&settings.listen, &settings.link, &node, token.clone(), https).await?;
         let (http, ws) = if encrypted { ("https", "wss") } else { ("http", "ws") };
         eprintln!(
             "store {} serves its pages at {http}://{address}/, tills at {ws}://{address}/link and its operations at {http}://{address}/ops",
@@ -76,10 +78,6 @@ pub async fn machine(settings: Settings) -> anyhow::Result<()> {
         );
         if let Some(password) = made_up {
             eprintln!("sign in as {FIRST_NAME} with the password {password}; it is shown only now");
-        }
-        tokio::task::spawn_local(Disk::of(&settings.data).tell());
-        if let Some(kept) = settings.kept() {
-            tokio::task::spawn_local(backoffice::old::let_go_of_old(node.database.clone(), Clock::system(), kept));
         }
         running.push(node.node);
     }
@@ -161,7 +159,7 @@ async fn start_till(
     till.on_step = own.kill_at.as_deref().map(kill_at).transpose()?;
     let credentials = credentials(&folder)?;
     let dial = WebSocketDial::new(&own.server).credentials(credentials.clone()).allow_plain(settings.link.allow_plain);
-    let node = TillNode::start(TillParts {
+    TillNode::start(TillParts {
         settings: till,
         data: settings.data.clone(),
         clock: Clock::system(),
@@ -174,13 +172,10 @@ async fn start_till(
         token: own.token.clone(),
         credentials,
         reconnect: TILL_RECONNECT,
+        kept: settings.kept(),
         screen,
     })
-    .await?;
-    if let Some(kept) = settings.kept() {
-        tokio::task::spawn_local(till::old::let_go_of_old(node.database.clone(), Clock::system(), kept));
-    }
-    Ok(node)
+    .await
 }
 
 /// The key and the certificate of a node that was enrolled, in its data folder.

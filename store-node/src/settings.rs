@@ -11,7 +11,7 @@ use devices::scale::ScaleKind;
 use domain::ids::{StoreId, TillId};
 use link::settings::LinkSettings;
 use migrations::database::{Location, NotPostgres};
-use program::settings::{self, SettingsError, from_text};
+use program::settings::{self, Sections, SettingsError, from_text};
 use scales::settings::ScaleSetting;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
@@ -32,7 +32,6 @@ pub struct Settings {
     #[serde(default = "default_listen")]
     pub listen: String,
     /// Gives access to the operations pages. Without it they stay closed.
-    #[serde(default)]
     pub ops_token: Option<String>,
     /// How links are protected.
     #[serde(default)]
@@ -43,10 +42,11 @@ pub struct Settings {
     /// How long receipts and journals are kept here; 0: for ever.
     #[serde(default)]
     pub keep_years: u16,
-    #[serde(default)]
     pub server: Option<ServerSettings>,
-    #[serde(default)]
     pub till: Option<TillNodeSettings>,
+    /// The sections that belong to features.
+    #[serde(skip)]
+    pub sections: Sections,
 }
 
 impl Settings {
@@ -78,13 +78,11 @@ pub struct ServerSettings {
     #[serde(default)]
     pub token: String,
     /// Address of its PostgreSQL database. Without it the database is a file in the data folder.
-    #[serde(default)]
     pub database: Option<String>,
     /// The token of each till, by its number.
     #[serde(default)]
     pub tills: std::collections::BTreeMap<String, String>,
     /// The password of "admin" for the store's pages at the first start. Without it one is generated and printed once.
-    #[serde(default)]
     pub admin_password: Option<String>,
     /// People reach the pages over TLS that a proxy terminates: cookies are then sent over TLS only.
     #[serde(default)]
@@ -113,7 +111,6 @@ pub struct TillNodeSettings {
     #[serde(default, deserialize_with = "from_text")]
     pub fiscal_tax_system: TaxSystem,
     /// User and password of its web server, if required.
-    #[serde(default)]
     pub fiscal_user: Option<String>,
     #[serde(default)]
     pub fiscal_password: String,
@@ -151,7 +148,6 @@ pub struct TillNodeSettings {
     #[serde(default)]
     pub unknown_operators: bool,
     /// For recovery tests: the process kills itself when a receipt reaches this step.
-    #[serde(default)]
     pub kill_at: Option<String>,
 }
 
@@ -175,7 +171,9 @@ fn default_listen() -> String {
 /// Read `file`, then variables such as `OPENSTORE_STORE__TILL__LANGUAGE`.
 pub fn read(file: &Path) -> Result<Settings, SettingsError> {
     let wrong = |reason: String| SettingsError::new(file, reason);
-    let settings: Settings = settings::read(file, "OPENSTORE_STORE")?;
+    let sections: Vec<_> = crate::features::all().iter().filter_map(|feature| feature.section).collect();
+    let (own, sections) = settings::read(file, "OPENSTORE_STORE", &sections)?;
+    let settings = Settings { sections, ..own };
     if settings.roles.is_empty() {
         return Err(wrong("\"roles\" is empty: this machine would do nothing".to_owned()));
     }

@@ -1,9 +1,8 @@
-//! Every supervised child of a store's machines, in the order in which they start.
+//! The supervised children of a store's machines, in starting order. Those of features come from [`crate::features`].
 //!
 //! Till and server are two nodes, each with its own database and tree, even if one process runs both: a store server
 //! that fails must not stop the till next to it.
 
-use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,7 +13,7 @@ use link::apply::{Peer, PeerRole};
 use link::bell::Bell;
 use link::datasets::DatasetSink;
 use link::datasets::table::TableDatasets;
-use link::downlinks::{DownlinkSettings, Downlinks};
+use link::downlinks::DownlinkSettings;
 use link::gate::Gate;
 use link::identity::NOTE_FILE;
 use link::inbox::ApplyAgain;
@@ -22,11 +21,12 @@ use link::requests::Question;
 use link::uplink::{Uplink, UplinkSettings};
 use messages::v1::catalogue::DATASETS;
 use migrations::database::Database;
-use processing::store_side::StoreAnswers;
-use processing::tree::AccountsGround;
+use processing::keeper::Door;
+use processing::line::Talk;
+use program::feature::{Feature, Host, housekeeping};
 use runtime::node::Tree;
 use runtime::spec::{ChildSpec, Overflow, Strategy};
-use scales::ScalesGround;
+use scales::shop::ShopNow;
 use till::catalogue::Catalogue;
 use till::{Till, TillPorts, TillRestore};
 use tokio::sync::watch;
@@ -51,6 +51,9 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
     let mut tree = Tree::new(me.name.clone());
     let http = web::server::grow(&mut tree);
     let outbox_bell = Bell::new();
+    if let Some(kept) = parts.kept {
+        tree.group("database", Strategy::OneForOne).child(till::old::retention(database.clone(), clock.clone(), kept));
+    }
 
     // The line fails on its own: selling does not need it.
     tree.group("line", Strategy::OneForOne);
@@ -60,10 +63,10 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
     let back = Arc::new(TillRestore);
     let (kept, bell, sink) = (database.clone(), outbox_bell.clone(), catalogue.sink());
     let (tell, compared) = watch::channel(false);
-    let uplink = tree.child(ChildSpec::new("line/uplink", "uplink", move || {
+    let uplink = tree.child(ChildSpec::of("line/uplink", "uplink", move || {
         let sink = Some(Arc::new(sink.clone()) as Arc<dyn DatasetSink>);
         let uplink = Uplink::new(kept.clone(), dial.clone(), line.clone(), sink, bell.clone(), Bell::new());
-        ready(Ok(uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())))
+        uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())
     }));
 
     // A till that fails comes back with the same open receipt.
@@ -93,11 +96,11 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
     let (shown, seen) = watch::channel(Arc::new(Window::blank(store, number)));
     let (show, link) = (till.reference(), uplink.reference());
     let window = Window { show, link, raw, shown, clock, line: None };
-    tree.child(ChildSpec::new("screen/window", "window", move || ready(Ok(window.clone()))));
+    tree.child(ChildSpec::of("screen/window", "window", move || window.clone()));
     // A broken display does not stop anybody.
     if let Some(display) = display {
         let seen = seen.clone();
-        tree.child(ChildSpec::new("screen/display", "display", move || ready(Ok(Pole::new(display(), seen.clone())))));
+        tree.child(ChildSpec::of("screen/display", "display", move || Pole::new(display(), seen.clone())));
     }
     if let Some((options, quit)) = screen {
         let codes = options.scanner.clone();
@@ -106,8 +109,8 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
         let cashier = tree.child(screen);
         // Started after the screen, so that the screen does not restart with it.
         if let Some(connector) = scanner {
-            tree.child(ChildSpec::new("screen/scanner", "scanner", move || {
-                ready(Ok(Scanner::new(connector.clone(), codes.clone(), cashier.reference())))
+            tree.child(ChildSpec::of("screen/scanner", "scanner", move || {
+                Scanner::new(connector.clone(), codes.clone(), cashier.reference())
             }));
         }
     }
@@ -125,83 +128,74 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
     }
 }
 
-/// A store server: the line to the head office, customer accounts, the lines to its tills, and its scales. It passes
-/// documents up and datasets down.
-pub async fn server(parts: ServerParts, database: Database, scales_database: Database, gate: Gate) -> ServerNode {
-    let ServerParts { store, data, dial, token, credentials, admit, clock, reconnect, scales, tills, .. } = parts;
-    let folder = nodes::store_folder(&data, &store);
+/// What the features of a store server share.
+pub struct Ground {
+    pub parts: ServerParts,
+    pub scales_database: Database,
+    /// The store's part of the account book, and its line to the head office.
+    pub accounts: Talk,
+    pub shop: watch::Sender<Arc<ShopNow>>,
+}
+
+/// A store server: the line to the head office, its features, and the lines to its tills. It passes documents up and
+/// datasets down.
+pub async fn server(
+    parts: ServerParts,
+    features: &[Feature<Ground>],
+    database: Database,
+    scales_database: Database,
+    gate: Gate,
+) -> anyhow::Result<ServerNode> {
+    let (store, clock, dial) = (parts.store.clone(), parts.clock.clone(), parts.dial.clone());
+    let folder = nodes::store_folder(&parts.data, &store);
     let me = Peer { name: store.to_string(), role: PeerRole::Store };
     let mut tree = Tree::new(me.name.clone());
     let http = web::server::grow(&mut tree);
-    let (outbox_bell, datasets_bell) = (Bell::new(), Bell::new());
+    let (committed, datasets_changed) = (Bell::new(), Bell::new());
     let datasets = Arc::new(TableDatasets::new(database.clone()));
-    backoffice::months::tend(&mut tree, &database);
+    housekeeping(&mut tree, &folder, &database);
+    if let Some(kept) = parts.kept {
+        tree.child(backoffice::old::retention(database.clone(), clock.clone(), kept));
+    }
 
     tree.group("hq", Strategy::OneForOne);
-    let line = UplinkSettings::new(me.clone(), token).datasets(&DATASETS).reconnect(reconnect.0, reconnect.1);
-    let line = line.credentials(credentials);
+    let line = UplinkSettings::new(me.clone(), parts.token.clone()).datasets(&DATASETS);
+    let line = line.reconnect(parts.reconnect.0, parts.reconnect.1).credentials(parts.credentials.clone());
     let note = folder.join(NOTE_FILE);
     // What the head office gives back is already known there: it is applied, but not passed on.
     let back = Arc::new(ApplyAgain { me: me.clone(), apply: Arc::new(TradeLedger::new(false)) });
-    let (kept, up, down, sink) = (database.clone(), outbox_bell.clone(), datasets_bell.clone(), datasets.clone());
+    let (kept, up, down, sink) = (database.clone(), committed.clone(), datasets_changed.clone(), datasets.clone());
     let (tell, compared) = watch::channel(false);
-    let uplink = tree.child(ChildSpec::new("hq/uplink", "uplink", move || {
-        let sink = Some(sink.clone() as Arc<dyn DatasetSink>);
-        let uplink = Uplink::new(kept.clone(), dial.clone(), line.clone(), sink, up.clone(), down.clone());
-        ready(Ok(uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())))
+    let uplink = tree.child(ChildSpec::of("hq/uplink", "uplink", move || {
+        let uplink =
+            Uplink::new(kept.clone(), dial.clone(), line.clone(), Some(sink.clone()), up.clone(), down.clone());
+        uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())
     }));
 
     let above = Arc::new(uplink.reference::<Question>());
-    let ground = AccountsGround {
-        store: store.clone(),
-        file: folder.join(processing::FILE),
-        database: database.clone(),
-        committed: outbox_bell.clone(),
-        clock: clock.clone(),
-        above: above.clone(),
-    };
-    let talk = processing::tree::grow(&mut tree, ground);
-    let accounts = talk.door.clone();
-
-    tree.group("tills", Strategy::OneForOne);
-    let trade = Arc::new(TradeAnswers::new(database.clone(), clock.clone()).asks(above));
-    let answers = Arc::new(StoreAnswers::new(talk, trade));
-    let (kept, source, bell, time) = (database.clone(), datasets.clone(), datasets_bell.clone(), clock.clone());
-    let downlinks = tree.child(ChildSpec::new("tills/downlinks", "downlinks", move || {
-        let settings = DownlinkSettings::new(me.clone()).datasets(&DATASETS).clock(time.clone());
-        let ledger = Arc::new(TradeLedger::new(true));
-        let downlinks = Downlinks::new(kept.clone(), settings, admit.clone(), ledger)
-            .datasets_from(source.clone(), bell.clone())
-            .answers(answers.clone())
-            .waits_for(compared.clone())
-            .ring(outbox_bell.clone());
-        ready(Ok(downlinks))
-    }));
-
-    let ground = ScalesGround {
-        store: store.clone(),
-        database: scales_database,
-        source: datasets,
-        bell: datasets_bell,
-        clock,
-        scales,
-        links: downlinks.reference(),
-        tills,
-    };
-    let (scales, shop) = scales::grow(&mut tree, ground);
-    ServerNode {
-        node: tree.start().await,
+    let answer = Arc::new(TradeAnswers::new(database.clone(), clock.clone()).asks(above.clone()));
+    let (apply, sections) = (Arc::new(TradeLedger::new(true)), parts.sections.clone());
+    let mut host =
+        Host { tree, folder, database, clock, sections, committed, datasets, datasets_changed, apply, answer };
+    let accounts = Talk { door: Door::default(), line: above };
+    let ground = Ground { parts, scales_database, accounts, shop: watch::Sender::default() };
+    let (links, site) = host.grow(&format!("Store {store}"), features, &ground, |host| {
+        let build = host.downlinks(DownlinkSettings::new(me).datasets(&DATASETS), ground.parts.admit.clone());
+        host.tree.group("tills", Strategy::OneForOne);
+        host.tree.child(ChildSpec::of("tills/downlinks", "downlinks", move || build().waits_for(compared.clone())))
+    })?;
+    Ok(ServerNode {
+        node: host.tree.start().await,
         http,
-        store,
-        accept: downlinks.reference(),
+        accept: links.reference(),
         line: uplink.reference(),
         link: uplink.reference(),
-        accounts,
-        database,
+        accounts: ground.accounts.door,
+        database: host.database,
         gate,
-        scales,
-        shop,
-    }
+        site,
+        shop: ground.shop.subscribe(),
+    })
 }
 
 /// A till, as its store knows it.

@@ -127,7 +127,7 @@ fn retail_s60_the_manager_sees_who_is_behind_and_an_old_label_is_sold_at_its_sum
 
 /// Hang all outdated labels except for `but` of them.
 async fn hang(chain: &Chain, store: &StoreId, but: usize) {
-    let scales = &chain.store(store).expect("a store").scales;
+    let scales = &chain.store(store).expect("a store").site.ground::<scales::pages::Shelves>().expect("pages").scales;
     let asked = OutdatedLabels { after: String::new(), limit: u64::from(PRICES) };
     let mut items = scales.outdated_labels.ask(asked).await.expect("it listens").expect("it reads");
     items.truncate(items.len().saturating_sub(but));

@@ -8,63 +8,57 @@ use toml::{Table, Value};
 use super::none;
 use super::source::{root, sources};
 
-const FEATURES: &[&str] =
-    &["till", "dataserver", "scales", "processing", "licence", "backoffice", "restaurant", "print", "tickets"];
+/// The crates that are not features. Any other is one.
+const FRAME: &[&str] = &[
+    "domain",
+    "messages",
+    "runtime",
+    "link",
+    "web",
+    "program",
+    "devices",
+    "migrations",
+    "hq-node",
+    "store-node",
+    "tests",
+];
+/// Stands for every feature in the lists below.
+const FEATURE: &str = "features";
 /// Features that drive devices.
 const WITH_DEVICES: &[&str] = &["till", "scales", "restaurant", "tickets", "print"];
 
+fn layer(name: &str) -> &str {
+    if FRAME.contains(&name) { name } else { FEATURE }
+}
+
 /// Which of our crates a crate may use. `None`: all of them.
 fn allowed(name: &str) -> Option<Vec<&'static str>> {
-    let list = match name {
+    let kits_and = |more: &[&'static str]| {
+        [&["domain", "messages", "runtime", "link", "web", "program", "migrations"], more].concat()
+    };
+    Some(match name {
         "domain" | "migrations" => vec![],
         "messages" | "devices" => vec!["domain"],
         "runtime" => vec!["messages"],
         "link" => vec!["domain", "messages", "runtime", "migrations"],
         "web" => vec!["domain", "messages", "runtime"],
-        "program" => vec!["runtime", "migrations"],
+        "program" => vec!["runtime", "link", "web", "migrations"],
         "tests" => return None,
-        "hq-node" | "store-node" => {
-            let mut all = vec!["domain", "messages", "runtime", "link", "web", "program", "devices", "migrations"];
-            all.extend(FEATURES);
-            if name == "store-node" {
-                all.push("hq-node");
-            }
-            all
-        }
-        feature if FEATURES.contains(&feature) => {
-            let mut all = vec!["domain", "messages", "runtime", "link", "web", "program", "migrations"];
-            if WITH_DEVICES.contains(&feature) {
-                all.push("devices");
-            }
-            all
-        }
-        _ => vec![],
-    };
-    Some(list)
+        "hq-node" => kits_and(&["devices", FEATURE]),
+        "store-node" => kits_and(&["devices", FEATURE, "hq-node"]),
+        feature if WITH_DEVICES.contains(&feature) => kits_and(&["devices"]),
+        _ => kits_and(&[]),
+    })
 }
 
 /// External crates that only certain crates of ours may use.
 const HOMES: &[(&str, &[&str])] = &[
-    (
-        "actix-web",
-        &[
-            "web",
-            "runtime",
-            "link",
-            "backoffice",
-            "dataserver",
-            "processing",
-            "scales",
-            "hq-node",
-            "store-node",
-            "tests",
-        ],
-    ),
+    ("actix-web", &["web", "link", FEATURE, "hq-node", "store-node", "tests"]),
     ("serialport", &["devices"]),
     ("ratatui", &["store-node", "tests"]),
     ("crossterm", &["store-node", "tests"]),
-    ("clap", &["program", "backoffice", "dataserver", "processing", "store-node", "hq-node", "devices"]),
-    ("anyhow", &["program", "backoffice", "dataserver", "processing", "store-node", "hq-node", "devices", "tests"]),
+    ("clap", &["program", FEATURE, "store-node", "hq-node", "devices"]),
+    ("anyhow", &["program", FEATURE, "store-node", "hq-node", "devices", "tests"]),
     ("bincode", &["link", "messages"]),
 ];
 
@@ -84,6 +78,7 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
     ("domain", &["actix"]),
     ("domain", IMPURE),
     ("messages", IMPURE),
+    ("till", &["actix-web", "clap", "anyhow"]),
     ("runtime", &["sea-orm", "sea-orm-migration"]),
     ("web", &["sea-orm", "sea-orm-migration"]),
     ("devices", &["sea-orm", "sea-orm-migration", "actix-web"]),
@@ -146,7 +141,7 @@ fn dependencies_run_down() {
         let Some(allowed) = allowed(&manifest.name) else { continue };
         for used in ALL_SECTIONS.iter().flat_map(|section| manifest.uses(section)) {
             let ours = manifests.iter().any(|other| other.name == used);
-            if ours && !allowed.contains(&used.as_str()) {
+            if ours && !allowed.contains(&layer(&used)) {
                 findings.push(format!(
                     "{}: {} may not use {used}; share a message, or move what both need down to domain or messages",
                     manifest.place_of(&used),
@@ -163,7 +158,7 @@ fn libraries_stay_in_their_homes() {
     let mut findings = Vec::new();
     for manifest in manifests() {
         for used in ["dependencies", "build-dependencies"].iter().flat_map(|section| manifest.uses(section)) {
-            let homeless = HOMES.iter().find(|(name, homes)| *name == used && !homes.contains(&manifest.name.as_str()));
+            let homeless = HOMES.iter().find(|(name, homes)| *name == used && !homes.contains(&layer(&manifest.name)));
             if let Some((_, homes)) = homeless {
                 let place = manifest.place_of(&used);
                 findings.push(format!("{place}: {used} is used in {} only", homes.join(", ")));

@@ -156,7 +156,7 @@ fn settings_of(node: &str) -> BTreeMap<String, String> {
                 in_struct = deserialized && code.ends_with('{');
             } else if code == "}" {
                 in_struct = false;
-            } else if in_struct && code.starts_with("pub") {
+            } else if in_struct && code.starts_with("pub") && !source.lines[number - 1].code.contains("serde(skip)") {
                 let field = code.trim_start_matches("pub(crate) ").trim_start_matches("pub ");
                 if let Some((name, _)) = field.split_once(':') {
                     found.entry(name.to_owned()).or_insert_with(|| format!("{}:{}", source.path, number + 1));

@@ -17,7 +17,10 @@ fn crates_with_texts() -> Vec<String> {
     let actors = fs::read_dir(root().join("actors"))
         .expect("a folder")
         .map(|entry| format!("actors/{}", entry.expect("an entry").file_name().to_string_lossy()));
-    actors.chain(["store-node".to_owned()]).filter(|folder| root().join(folder).join("locales").is_dir()).collect()
+    actors
+        .chain(["store-node", "tests/example"].map(str::to_owned))
+        .filter(|folder| root().join(folder).join("locales").is_dir())
+        .collect()
 }
 
 fn read(file: &Path) -> Texts {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use migrations::database::Database;
-use runtime::ops::Need;
+use web::ops::Need;
 
 pub fn answering(database: &Database) -> Need {
     let database = database.clone();

@@ -22,7 +22,6 @@ pub mod health;
 pub mod incidents;
 pub mod ledger;
 mod marks;
-pub mod months;
 pub mod now;
 pub mod old;
 pub mod pages;

@@ -6,25 +6,23 @@ use std::time::Duration;
 use chrono::{Months, NaiveDate};
 use migrations::database::Database;
 use migrations::entity::receipt::{Column, Entity};
+use runtime::chore::Chore;
 use runtime::clock::Clock;
+use runtime::spec::ChildSpec;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
 use crate::tills;
 
-/// One business day per till goes in a turn: a clock that is ahead deletes little, and nobody waits for long.
-const LET_GO_EVERY: Duration = Duration::from_secs(6 * 3_600);
-/// More than a till sells in a day; what is left goes in the next turn.
+/// A run deletes one business day per till, so a clock that is ahead deletes little and writers do not wait long.
+const PURGE_EVERY: Duration = Duration::from_secs(6 * 3_600);
+/// More than a till sells in a day; the rest is left for the next run.
 const RECEIPTS_AT_ONCE: u64 = 2_000;
 
-/// Keep what is younger than `kept`, for as long as the store server runs.
-pub async fn let_go_of_old(database: Database, clock: Clock, kept: Months) {
-    loop {
-        tokio::time::sleep(LET_GO_EVERY).await;
-        if let Err(error) = let_go(&database, clock.now().date_naive() - kept).await {
-            tracing::warn!(%error, "old receipts are not let go of");
-        }
-    }
+/// A child that deletes receipts older than `kept`.
+pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<Chore> {
+    let purge = async move || let_go(&database, clock.now().date_naive() - kept).await;
+    Chore::spec("database/retention", PURGE_EVERY, PURGE_EVERY, purge)
 }
 
 /// Delete the oldest business day of each till, if it is before `before`. Return how many receipts it had.

@@ -18,7 +18,7 @@ use tokio::sync::watch;
 use web::page::Ground;
 use web::rights::Right::{OperateNode, ViewOverview, ViewSales, ViewStores};
 use web::routes::{Guarded, get, post};
-use web::site::{Feature, MenuItem};
+use web::site::{MenuItem, Pages};
 use web::texts::Texts;
 
 use crate::now::TradeNow;
@@ -33,17 +33,7 @@ pub struct Trade {
     pub compare: Option<ActorRef<CompareDatasets>>,
 }
 
-macro_rules! texts_in {
-    ($language:literal) => {
-        concat!(
-            include_str!(concat!("../locales/", $language, "/trade.ftl")),
-            include_str!(concat!("../locales/", $language, "/reports.ftl")),
-            include_str!(concat!("../locales/", $language, "/days.ftl")),
-        )
-    };
-}
-
-static TEXTS: LazyLock<Texts> = LazyLock::new(|| Texts::new([texts_in!("en"), texts_in!("ru"), texts_in!("uk")]));
+static TEXTS: LazyLock<Texts> = web::locales!("trade.ftl", "reports.ftl", "days.ftl");
 
 impl Ground for Trade {
     fn texts() -> &'static Texts {
@@ -51,9 +41,8 @@ impl Ground for Trade {
     }
 }
 
-/// The row of the head office's list of features.
-pub fn feature(trade: Trade) -> Feature {
-    Feature::new(&MENU, routes, trade)
+pub fn pages(trade: Trade) -> Pages {
+    Pages::new(&MENU, routes, trade)
 }
 
 const MENU: [MenuItem; 5] = [

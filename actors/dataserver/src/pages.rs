@@ -19,7 +19,7 @@ use web::page::Ground;
 use web::refusal::Refusal;
 use web::rights::Right::{ChangeCatalogue, ChangePeople, ViewCatalogue};
 use web::routes::{Guarded, delete, get, post, put};
-use web::site::{Feature, MenuItem};
+use web::site::{MenuItem, Pages};
 use web::texts::Texts;
 
 pub use changes::Changes;
@@ -38,13 +38,7 @@ pub struct Catalogue {
     pub stores: Arc<dyn Fn() -> Vec<String> + Send + Sync>,
 }
 
-static TEXTS: LazyLock<Texts> = LazyLock::new(|| {
-    Texts::new([
-        concat!(include_str!("../locales/en/catalogue.ftl"), include_str!("../locales/en/till-settings.ftl")),
-        concat!(include_str!("../locales/ru/catalogue.ftl"), include_str!("../locales/ru/till-settings.ftl")),
-        concat!(include_str!("../locales/uk/catalogue.ftl"), include_str!("../locales/uk/till-settings.ftl")),
-    ])
-});
+static TEXTS: LazyLock<Texts> = web::locales!("catalogue.ftl", "till-settings.ftl");
 
 impl Ground for Catalogue {
     fn texts() -> &'static Texts {
@@ -52,9 +46,8 @@ impl Ground for Catalogue {
     }
 }
 
-/// The row of the head office's list of features.
-pub fn feature(catalogue: Catalogue) -> Feature {
-    Feature::new(&MENU, routes, catalogue)
+pub fn pages(catalogue: Catalogue) -> Pages {
+    Pages::new(&MENU, routes, catalogue)
 }
 
 const MENU: [MenuItem; 3] = [

@@ -1,31 +1,29 @@
 //! The child of a head office's tree that publishes what the tills must know.
 
-use std::future::ready;
 use std::sync::Arc;
 
-use migrations::database::Database;
-use runtime::clock::Clock;
-use runtime::node::{ChildRef, Tree};
+use link::bell::Bell;
+use program::feature::{Grown, Host};
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tokio::sync::watch;
 
+use crate::pages::{Catalogue, Changes, pages};
 use crate::publisher::{CataloguePublisher, PublisherPorts};
 use crate::requests::ImportView;
 
 /// Requests of people and machines that may wait for the publisher; others are told that it is busy.
 const MAILBOX: usize = 64;
 
-/// Add the publisher to a tree. `bell` tells the link that there is something new. Also returns the progress of imports.
-pub fn grow(
-    tree: &mut Tree,
-    database: &Database,
-    clock: &Clock,
-    bell: Arc<dyn Fn() + Send + Sync>,
-) -> (ChildRef<CataloguePublisher>, watch::Receiver<ImportView>) {
+/// Add the publisher, and return the catalogue's pages. `published` tells other processes about a new dataset version;
+/// `stores` lists the codes of the chain's stores.
+pub fn grow(host: &mut Host, published: Bell, stores: Arc<dyn Fn() -> Vec<String> + Send + Sync>) -> Grown {
     let (view, imports) = watch::channel(ImportView::default());
-    let ports = PublisherPorts { database: database.clone(), clock: clock.clone(), bell, imports: view };
-    tree.group("catalogue", Strategy::OneForOne);
-    let publisher =
-        ChildSpec::new("catalogue/publisher", "publisher", move || ready(Ok(CataloguePublisher::new(ports.clone()))));
-    (tree.child(publisher.mailbox(MAILBOX, Overflow::Refuse)), imports)
+    let bells = [host.datasets_changed.clone(), published];
+    let bell = Arc::new(move || bells.iter().for_each(Bell::ring));
+    let ports = PublisherPorts { database: host.database.clone(), clock: host.clock.clone(), bell, imports: view };
+    host.tree.group("catalogue", Strategy::OneForOne);
+    let publisher = ChildSpec::of("catalogue/publisher", "publisher", move || CataloguePublisher::new(ports.clone()));
+    let change = Changes::of(&host.tree.child(publisher.mailbox(MAILBOX, Overflow::Refuse)));
+    let (reader, data) = (host.database.reader.clone(), Arc::new(host.folder.clone()));
+    Ok(Some(pages(Catalogue { reader, change, imports, data, stores })))
 }

@@ -31,7 +31,7 @@ use web::report::{Table, export};
 use web::rights::Right::{ChangeAccounts, UseAccounts, ViewAccounts};
 use web::routes::{Guarded, get, post};
 use web::sheet::{Section, Sheet, Told};
-use web::site::{Feature, MenuItem};
+use web::site::{MenuItem, Pages};
 use web::texts::{Texts, Words};
 
 use crate::desk::{self, english};
@@ -61,9 +61,8 @@ impl Ground for Accounts {
     }
 }
 
-/// The row of the head office's list of features.
-pub fn feature(accounts: Accounts) -> Feature {
-    Feature::new(&MENU, routes, accounts)
+pub fn pages(accounts: Accounts) -> Pages {
+    Pages::new(&MENU, routes, accounts)
 }
 
 const PATH: &str = "/accounts";

@@ -54,12 +54,6 @@ pub struct AccountsPort {
     pub token: String,
 }
 
-impl fmt::Debug for AccountsPort {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("AccountsPort").field("listen", &self.listen).finish_non_exhaustive()
-    }
-}
-
 impl AccountsPort {
     pub fn open(&self) -> io::Result<OpenPort> {
         let listener = std::net::TcpListener::bind(&self.listen)?;
@@ -76,6 +70,7 @@ pub struct OpenPort {
 }
 
 /// Answers at the port.
+#[derive(Clone)]
 pub struct PortServer {
     pub port: OpenPort,
     pub door: Door<Root>,

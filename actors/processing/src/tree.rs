@@ -1,51 +1,32 @@
 //! The children of a store's tree that keep customer accounts, in the order in which they start: the store's part of
 //! the book, its talk with the root, and what it learns from receipts.
 
-use std::future::ready;
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use domain::ids::StoreId;
-use link::bell::Bell;
-use migrations::database::Database;
-use runtime::clock::Clock;
-use runtime::node::Tree;
+use program::feature::{Grown, Host};
 use runtime::spec::{ChildSpec, Strategy};
 
-use crate::keeper::{Door, Keeper, Making};
-use crate::line::{Line, Talk};
+use crate::keeper::{Keeper, Making};
+use crate::line::Talk;
 use crate::machine::subordinate::{Policy, Subordinate};
-use crate::store_side::{Feed, StoreTalk};
+use crate::store_side::{Feed, StoreAnswers, StoreTalk};
 
-/// What the children are grown from.
-pub struct AccountsGround {
-    pub store: StoreId,
-    /// The file of the store's part of the book.
-    pub file: PathBuf,
-    /// The receipts of the store.
-    pub database: Database,
-    /// Rung when documents of tills were applied.
-    pub committed: Bell,
-    pub clock: Clock,
-    /// The line to the root.
-    pub above: Arc<dyn Line>,
-}
-
-/// Add the children to a store's tree. If they fail, customers can still pay in cash.
-pub fn grow(tree: &mut Tree, ground: AccountsGround) -> Talk {
-    let AccountsGround { store, file, database, committed, clock, above } = ground;
-    let talk = Talk { door: Door::default(), line: above };
+/// Add the children to a store's tree, and answer the tills' requests. If they fail, customers can still pay in cash.
+pub fn grow(host: &mut Host, store: &StoreId, talk: &Talk) -> Grown {
+    let Host { tree, folder, database, clock, committed, answer, .. } = host;
     tree.group("accounts", Strategy::OneForOne);
-    let making = Making::in_file(file, || Subordinate::new(0, Policy::default(), false), Subordinate::restored);
-    let door = talk.door.clone();
-    tree.child(ChildSpec::new("accounts/book", "keeper", move || {
-        ready(Ok(Keeper::new(making.clone(), door.clone(), clock.clone())))
+    let empty = || Subordinate::new(0, Policy::default(), false);
+    let making = Making::in_file(folder.join(crate::FILE), empty, Subordinate::restored);
+    let (door, clock, talking) = (talk.door.clone(), clock.clone(), talk.clone());
+    tree.child(ChildSpec::of("accounts/book", "keeper", move || {
+        Keeper::new(making.clone(), door.clone(), clock.clone())
     }));
-    let talking = talk.clone();
-    tree.child(ChildSpec::new("accounts/talk", "store_talk", move || ready(Ok(StoreTalk::new(talking.clone())))));
-    let door = talk.door.clone();
-    tree.child(ChildSpec::new("accounts/feed", "feed", move || {
-        ready(Ok(Feed::new(store.to_string(), database.clone(), door.clone(), committed.clone())))
+    tree.child(ChildSpec::of("accounts/talk", "store_talk", move || StoreTalk::new(talking.clone())));
+    let (store, database, door, committed) = (store.clone(), database.clone(), talk.door.clone(), committed.clone());
+    tree.child(ChildSpec::of("accounts/feed", "feed", move || {
+        Feed::new(store.to_string(), database.clone(), door.clone(), committed.clone())
     }));
-    talk
+    *answer = Arc::new(StoreAnswers::new(talk.clone(), answer.clone()));
+    Ok(None)
 }

@@ -1,5 +1,6 @@
 //! The commands of a program: each feature brings its own, and the node's list of features names them.
 
+use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -41,11 +42,17 @@ impl Commands {
     }
 }
 
-/// Run the command that was typed. `program` has a name, a version and a description.
-pub fn main(program: Command, features: &[Commands]) -> ExitCode {
-    let name = program.get_name().to_owned();
-    let program = program.subcommand_required(true).arg_required_else_help(true);
-    let given = features.iter().fold(program, |program, feature| (feature.add)(program)).get_matches();
+/// Run the command that `arguments` name; the first of them is the program itself.
+pub fn main(
+    name: &'static str,
+    about: &'static str,
+    features: &[Commands],
+    arguments: impl IntoIterator<Item = OsString>,
+) -> ExitCode {
+    let program = Command::new(name).version(env!("CARGO_PKG_VERSION")).subcommand_required(true);
+    let program = features.iter().fold(program, |program, feature| (feature.add)(program));
+    // Set last, because the doc comment of a feature's commands would replace it.
+    let given = program.about(about).arg_required_else_help(true).get_matches_from(arguments);
     let done = runtime::system::run(async {
         match features.iter().find_map(|feature| (feature.run)(&given)) {
             Some(command) => command.await,

@@ -1,7 +1,8 @@
-//! The program around a node: its settings file, its commands, and where they find the node's data.
+//! The program around a node: what a feature is, settings files, commands, and where they find the node's data.
 //!
-//! Must never: know a feature. Features bring their commands, and each node has a list of them.
+//! Must never: know any particular feature. Each node has its own list of them.
 
 pub mod commands;
+pub mod feature;
 pub mod office;
 pub mod settings;

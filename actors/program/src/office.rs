@@ -46,7 +46,7 @@ impl Office {
 
     fn place(&self) -> anyhow::Result<Place> {
         let told = match &self.settings {
-            Some(file) => settings::read(file, PREFIX)?,
+            Some(file) => settings::read(file, PREFIX, &[])?.0,
             None => Place { data: self.data.clone().unwrap_or_else(|| PathBuf::from("data")), database: None },
         };
         Ok(Place { database: self.database.clone().or(told.database), ..told })

@@ -1,10 +1,12 @@
 //! Settings files: TOML, then environment variables.
 
+use std::any::Any;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
+use std::sync::Arc;
 
-use config::{Config, ConfigError, Environment, File, FileFormat};
+use config::{Config, ConfigError, Environment, File, FileFormat, Value};
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
 
@@ -22,15 +24,59 @@ impl SettingsError {
     }
 }
 
-/// Read `file`, then variables such as `OPENSTORE_HQ__LISTEN` if the prefix is `OPENSTORE_HQ`.
-pub fn read<T: DeserializeOwned>(file: &Path, prefix: &str) -> Result<T, SettingsError> {
-    let unreadable = |error: ConfigError| {
-        SettingsError::new(file, error.to_string().split_whitespace().collect::<Vec<_>>().join(" "))
+type Decoded = Arc<dyn Any + Send + Sync>;
+
+/// A top-level table of the settings that belongs to a feature.
+#[derive(Clone, Copy)]
+pub struct Section {
+    name: &'static str,
+    decode: fn(Value) -> Result<Decoded, ConfigError>,
+}
+
+impl Section {
+    pub(crate) fn of<S: DeserializeOwned + Send + Sync + 'static>(name: &'static str) -> Section {
+        Section { name, decode: |value| Ok(Arc::new(value.try_deserialize::<S>()?)) }
+    }
+}
+
+/// The decoded sections of features.
+#[derive(Clone, Debug, Default)]
+pub struct Sections(Vec<Decoded>);
+
+impl Sections {
+    /// `None` if the settings leave it out.
+    pub fn get<S: 'static>(&self) -> Option<&S> {
+        self.0.iter().find_map(|section| section.downcast_ref())
+    }
+}
+
+/// Read `file`, then variables such as `OPENSTORE_HQ__LISTEN` if the prefix is `OPENSTORE_HQ`. `T` gets all keys except
+/// the `sections`.
+pub fn read<T: DeserializeOwned>(
+    file: &Path,
+    prefix: &str,
+    sections: &[Section],
+) -> Result<(T, Sections), SettingsError> {
+    let refused = |reason: &dyn Display| {
+        SettingsError::new(file, reason.to_string().split_whitespace().collect::<Vec<_>>().join(" "))
     };
     let sources = Config::builder()
         .add_source(File::from(file).format(FileFormat::Toml))
         .add_source(Environment::with_prefix(prefix).prefix_separator("__").separator("__"));
-    sources.build().and_then(Config::try_deserialize).map_err(unreadable)
+    let mut keys = sources.build().and_then(|all| all.cache.into_table()).map_err(|error| refused(&error))?;
+    let mut decoded = Vec::new();
+    for Section { name, decode } in sections {
+        let section = keys.remove(*name).map(decode).transpose();
+        decoded.extend(section.map_err(|error| refused(&format!("[{name}]: {error}")))?);
+    }
+    let own = Value::from(keys).try_deserialize().map_err(|error| match error {
+        // Only a key at the top level is refused without a place. Serde lists the keys of `T`; the sections are valid too.
+        ConfigError::Message(text) if text.starts_with("unknown field") => {
+            refused(&sections.iter().fold(text, |text, section| format!("{text}, `{}`", section.name)))
+        }
+        error => refused(&error),
+    })?;
+    Ok((own, Sections(decoded)))
 }
 
 /// For a setting that is written as text, such as the address of a port.

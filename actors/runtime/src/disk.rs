@@ -4,7 +4,6 @@
 //! people are warned in advance; when the disk is nearly full nothing new is begun, and the ballast, a file without
 //! content, is deleted to make room for what was begun.
 
-use std::fmt;
 use std::fs::File;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,11 +13,14 @@ use std::time::Duration;
 use nix::fcntl::posix_fallocate;
 use nix::sys::statvfs::statvfs;
 
+use crate::chore::Chore;
+use crate::spec::ChildSpec;
+
 /// From here on people are warned.
 pub const SCARCE_PERCENT: u64 = 95;
 /// From here on nothing new is begun.
 pub const FULL_PERCENT: u64 = 99;
-const TELL_EVERY: Duration = Duration::from_secs(600);
+const CHECK_EVERY: Duration = Duration::from_secs(600);
 /// A day of receipts, and some.
 pub const BALLAST_BYTES: u64 = 64 * 1024 * 1024;
 
@@ -49,8 +51,9 @@ impl Room {
 type Probe = Arc<dyn Fn() -> io::Result<Space> + Send + Sync>;
 
 /// The disk of a node. By default it is not watched, and always has room.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, derive_more::Debug)]
 pub struct Disk {
+    #[debug(skip)]
     probe: Option<Probe>,
     ballast: Option<PathBuf>,
 }
@@ -98,14 +101,12 @@ impl Disk {
         room
     }
 
-    /// Log that the disk is nearly full, for nodes without a screen. Ends with its task.
-    pub async fn tell(self) {
-        loop {
-            if let Some(percent) = self.room().worrying() {
-                tracing::error!(percent, "the disk under the data folder is nearly full: make room");
-            }
-            tokio::time::sleep(TELL_EVERY).await;
-        }
+    /// A child that logs when the disk is nearly full, for nodes without a screen.
+    pub fn monitor(self) -> ChildSpec<Chore> {
+        Chore::spec("database/disk", Duration::ZERO, CHECK_EVERY, async move || match self.room().worrying() {
+            Some(percent) => Err(format!("the disk under the data folder is nearly full ({percent} %): make room")),
+            None => Ok(()),
+        })
     }
 
     fn measured(&self) -> Room {
@@ -122,12 +123,6 @@ impl Disk {
                 Room::Enough
             }
         }
-    }
-}
-
-impl fmt::Debug for Disk {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Disk").field("ballast", &self.ballast).finish_non_exhaustive()
     }
 }
 

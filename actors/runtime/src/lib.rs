@@ -17,6 +17,7 @@
 #![expect(clippy::disallowed_methods, reason = "the runtime counts before it sends past actix's own limit")]
 
 pub mod actor;
+pub mod chore;
 pub mod claim;
 pub mod clock;
 pub mod dead_letters;
@@ -24,8 +25,8 @@ pub mod disk;
 pub mod files;
 pub mod host;
 pub mod logging;
+pub mod metrics;
 pub mod node;
-pub mod ops;
 pub mod panics;
 pub mod reference;
 pub mod shutdown;

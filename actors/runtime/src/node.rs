@@ -1,7 +1,6 @@
 //! A node: one process's supervised tree, built once, started in order, looked at and stopped through one handle.
 
 use std::collections::{HashMap, VecDeque};
-use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -97,7 +96,7 @@ impl Tree {
     /// Add a child to the last group.
     ///
     /// # Panics
-    /// If there is no group yet, or the path is taken: a tree is written once, in one file.
+    /// If there is no group yet, or the path is taken.
     pub fn child<A: Actor>(&mut self, spec: ChildSpec<A>) -> ChildRef<A> {
         let group = self.groups.len().checked_sub(1).expect("a child belongs to a group");
         let slot = Arc::new(Slot::new(spec.path.clone(), spec.policy, self.dead_letters.clone()));
@@ -125,12 +124,6 @@ impl Tree {
     }
 }
 
-impl fmt::Debug for Tree {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Tree").field("name", &self.name).field("children", &self.entries.len()).finish_non_exhaustive()
-    }
-}
-
 /// A child and its counters, readable without asking anybody.
 #[derive(Clone, Debug)]
 pub struct Counted {
@@ -141,7 +134,8 @@ pub struct Counted {
 }
 
 /// The handle of a running node. Cheap to clone, usable on every thread.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Node({name})")]
 pub struct Node {
     name: Arc<str>,
     supervisor: Addr<Supervisor>,
@@ -170,21 +164,18 @@ impl Node {
         self.unready().is_empty()
     }
 
-    /// Why the node is not ready: one sentence per reason. A child that an operator stopped or paused does not count.
+    /// The children that should run but do not, by path. One that an operator stopped or paused does not count.
+    pub fn down(&self) -> impl Iterator<Item = (&str, Status)> {
+        use Status::{Failed, Restarting, Starting, Stuck, Waiting};
+        let needed = self.counted.iter().filter(|child| child.policy.restart != Restart::Temporary);
+        let statuses = needed.map(|child| (child.path.as_str(), child.stats.status()));
+        statuses.filter(|(_, status)| matches!(status, Waiting | Starting | Restarting | Stuck | Failed))
+    }
+
+    /// Why the node is not ready: one sentence per reason.
     pub fn unready(&self) -> Vec<String> {
-        let mut reasons: Vec<String> = self
-            .counted
-            .iter()
-            .filter(|child| child.policy.restart != Restart::Temporary)
-            .map(|child| (child, child.stats.status()))
-            .filter(|(_, status)| {
-                matches!(
-                    status,
-                    Status::Waiting | Status::Starting | Status::Restarting | Status::Stuck | Status::Failed
-                )
-            })
-            .map(|(child, status)| format!("actor {} is {}", child.path, status.as_str()))
-            .collect();
+        let mut reasons: Vec<String> =
+            self.down().map(|(path, status)| format!("actor {path} is {}", status.as_str())).collect();
         if reasons.is_empty() && self.is_degraded() {
             reasons.push("a group of actors is being restarted".to_owned());
         }
@@ -227,12 +218,6 @@ impl Node {
     /// Stop all children, last started first, each in its time; the paths of those that had to be cut off.
     pub async fn shutdown(&self) -> Vec<String> {
         self.supervisor.send(Shutdown).await.unwrap_or_default()
-    }
-}
-
-impl fmt::Debug for Node {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Node({})", self.name)
     }
 }
 

@@ -140,6 +140,11 @@ impl<A: 'static> ChildSpec<A> {
         }
     }
 
+    /// The same, for a child that is built at once and without errors.
+    pub fn of(path: impl Into<String>, kind: &'static str, build: impl Fn() -> A + 'static) -> ChildSpec<A> {
+        ChildSpec::new(path, kind, move || std::future::ready(Ok(build())))
+    }
+
     pub fn restart(mut self, restart: Restart) -> ChildSpec<A> {
         self.policy.restart = restart;
         self
@@ -163,11 +168,5 @@ impl<A: 'static> ChildSpec<A> {
     pub fn shutdown_timeout(mut self, timeout: Duration) -> ChildSpec<A> {
         self.policy.shutdown_timeout = timeout;
         self
-    }
-}
-
-impl<A> fmt::Debug for ChildSpec<A> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("ChildSpec").field("path", &self.path).field("policy", &self.policy).finish_non_exhaustive()
     }
 }

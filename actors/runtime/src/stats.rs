@@ -18,8 +18,9 @@ pub const STUCK_AFTER: Duration = Duration::from_secs(30);
 pub(crate) const SAMPLE_EVERY: Duration = Duration::from_secs(5);
 const SAMPLES_MAX: usize = 13;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, strum::IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
 pub enum Status {
     /// Its turn to start has not come.
     #[default]
@@ -36,17 +37,7 @@ pub enum Status {
 
 impl Status {
     pub fn as_str(self) -> &'static str {
-        match self {
-            Status::Waiting => "waiting",
-            Status::Starting => "starting",
-            Status::Running => "running",
-            Status::Busy => "busy",
-            Status::Stuck => "stuck",
-            Status::Paused => "paused",
-            Status::Restarting => "restarting",
-            Status::Stopped => "stopped",
-            Status::Failed => "failed",
-        }
+        self.into()
     }
 
     /// True if a message sent now is going to be handled without a restart in between.

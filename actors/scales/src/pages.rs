@@ -16,7 +16,7 @@ use web::refusal::Refusal;
 use web::rights::Right::{OperateScales, ViewStores};
 use web::routes::{Guarded, Limits, get, post};
 use web::sheet::Section;
-use web::site::{Feature, MenuItem};
+use web::site::{MenuItem, Pages};
 use web::table::Table;
 use web::texts::{Texts, Words};
 
@@ -37,13 +37,7 @@ pub struct Shelves {
     pub scales: StoreScales,
 }
 
-static TEXTS: LazyLock<Texts> = LazyLock::new(|| {
-    Texts::new([
-        include_str!("../locales/en/scales.ftl"),
-        include_str!("../locales/ru/scales.ftl"),
-        include_str!("../locales/uk/scales.ftl"),
-    ])
-});
+static TEXTS: LazyLock<Texts> = web::locales!("scales.ftl");
 
 impl Ground for Shelves {
     fn texts() -> &'static Texts {
@@ -51,9 +45,8 @@ impl Ground for Shelves {
     }
 }
 
-/// The row of a store server's list of features.
-pub fn feature(shelves: Shelves) -> Feature {
-    Feature::new(&MENU, routes, shelves)
+pub fn pages(shelves: Shelves) -> Pages {
+    Pages::new(&MENU, routes, shelves)
 }
 
 const MENU: [MenuItem; 3] = [

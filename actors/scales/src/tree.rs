@@ -1,5 +1,5 @@
-//! The children of a store's tree that see to one price everywhere, in the order in which they start: what should be on
-//! scales, a keeper for each scale, and the shop watch.
+//! The children of a store's tree that keep prices equal on tills, scales and shelves, in starting order: the
+//! planner, a keeper for each scale, and the shop watch.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -42,6 +42,8 @@ pub struct ScalesGround {
     pub links: ActorRef<Status>,
     /// Tills that exist, whether they have linked or not.
     pub tills: Vec<String>,
+    /// Receives the state of tills, scales and labels.
+    pub view: watch::Sender<Arc<ShopNow>>,
 }
 
 /// How the scales of a store and the labels on its shelves are reached.
@@ -54,9 +56,9 @@ pub struct StoreScales {
     pub changed_labels: ActorRef<LabelsChangedSince>,
 }
 
-/// Add the children to a store's tree. How they are reached, and the shop as they see it.
-pub fn grow(tree: &mut Tree, ground: ScalesGround) -> (StoreScales, watch::Receiver<Arc<ShopNow>>) {
-    let ScalesGround { store, database, source, bell, clock, scales, links, tills } = ground;
+/// Add the children to a store's tree.
+pub fn grow(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
+    let ScalesGround { store, database, source, bell, clock, scales, links, tills, view } = ground;
     let (show_goods, goods) = watch::channel(Arc::default());
     let (show_labels, labels) = watch::channel(Share::default());
     let planning =
@@ -68,7 +70,6 @@ pub fn grow(tree: &mut Tree, ground: ScalesGround) -> (StoreScales, watch::Recei
     let keepers =
         scales.into_iter().map(|settings| (settings.name.clone(), keeper(tree, settings, &keeping))).collect();
 
-    let (view, shop) = watch::channel(Arc::default());
     let watching = ShopPorts {
         links,
         tills,
@@ -79,17 +80,14 @@ pub fn grow(tree: &mut Tree, ground: ScalesGround) -> (StoreScales, watch::Recei
         view,
     };
     tree.group("shop", Strategy::OneForOne);
-    tree.child(ChildSpec::new("shop/watch", "shop_watch", move || {
-        std::future::ready(Ok(ShopWatch::new(watching.clone())))
-    }));
-    let scales = StoreScales {
+    tree.child(ChildSpec::of("shop/watch", "shop_watch", move || ShopWatch::new(watching.clone())));
+    StoreScales {
         keepers: Arc::new(keepers),
         goods,
         outdated_labels: planner.reference(),
         hang_labels: planner.reference(),
         changed_labels: planner.reference(),
-    };
-    (scales, shop)
+    }
 }
 
 fn keeper(tree: &mut Tree, settings: ScaleSettings, keeping: &KeeperPorts) -> ChildRef<ScaleKeeper> {

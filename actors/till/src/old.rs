@@ -1,4 +1,4 @@
-//! Lets go of what a shop does not keep at its tills any longer: the oldest entries of the journal, and receipts.
+//! Deletes a till's journal entries and receipts after their retention period.
 //!
 //! The head office has every receipt. What was never sent waits in the outbox, which this leaves alone.
 
@@ -7,30 +7,28 @@ use std::time::Duration;
 use chrono::{DateTime, Months, TimeDelta, Utc};
 use migrations::database::Database;
 use migrations::writes::Writes;
+use runtime::chore::Chore;
 use runtime::clock::Clock;
+use runtime::spec::ChildSpec;
 use sea_orm::{ConnectionTrait, DbErr};
 
 use crate::store::{self, statement};
 
-const LET_GO_EVERY: Duration = Duration::from_secs(3_600);
-/// Of one turn to the next no more than this goes, so that a clock that is ahead takes little. A till that is on for ten hours a day
-/// catches up all the same.
-const LET_GO_AT_ONCE: TimeDelta = TimeDelta::hours(6);
-/// Entries and receipts of one turn: selling waits for it.
+const PURGE_EVERY: Duration = Duration::from_secs(3_600);
+/// The longest span that one run deletes, so that a clock that is ahead deletes little. A till that is on for ten hours
+/// a day still keeps up.
+const SPAN_AT_ONCE: TimeDelta = TimeDelta::hours(6);
+/// Limits of one run, because selling waits for it.
 const ENTRIES_AT_ONCE: i64 = 5_000;
 const RECEIPTS_AT_ONCE: i64 = 500;
 
-/// Keep what is younger than `kept`, for as long as the till runs.
-pub async fn let_go_of_old(database: Database, clock: Clock, kept: Months) {
-    loop {
-        tokio::time::sleep(LET_GO_EVERY).await;
-        if let Err(error) = let_go(&database, clock.now().to_utc() - kept).await {
-            tracing::warn!(%error, "old receipts are not let go of");
-        }
-    }
+/// A child that deletes journal entries and receipts older than `kept`.
+pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<Chore> {
+    let purge = async move || let_go(&database, clock.now().to_utc() - kept).await;
+    Chore::spec("database/retention", PURGE_EVERY, PURGE_EVERY, purge)
 }
 
-/// Let go of the oldest of what was written before `before`. The last entry and the last receipt always stay: numbers go on from them.
+/// Delete the oldest records before `before`. The last entry and receipt always stay: numbering continues from them.
 pub async fn let_go(database: &Database, before: DateTime<Utc>) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     let oldest = statement("SELECT at_ms FROM journal ORDER BY seq LIMIT 1", []);
@@ -38,7 +36,7 @@ pub async fn let_go(database: &Database, before: DateTime<Utc>) -> Result<(), Db
     let Some(oldest_ms) = oldest.map(|row| row.try_get::<i64>("", "at_ms")).transpose()? else {
         return Ok(());
     };
-    let before_ms = before.timestamp_millis().min(oldest_ms.saturating_add(LET_GO_AT_ONCE.num_milliseconds()));
+    let before_ms = before.timestamp_millis().min(oldest_ms.saturating_add(SPAN_AT_ONCE.num_milliseconds()));
     let needed = store::receipt_from(&transaction).await?.and_then(|from| i64::try_from(from).ok());
     let last = statement(
         "SELECT seq, hash FROM (SELECT seq, hash, at_ms FROM journal ORDER BY seq LIMIT $1) \

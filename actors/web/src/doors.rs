@@ -3,7 +3,6 @@
 //! A session is a random token in a cookie that scripts cannot read and other sites cannot send; the node keeps its
 //! SHA-256 (WB-2), so a session can be ended from here and cannot be made from a copy of the database.
 
-use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -53,18 +52,13 @@ pub struct Person {
 }
 
 /// A machine that uses the interface, as the settings name it.
-#[derive(Clone, Deserialize)]
+#[derive(Clone, derive_more::Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Machine {
     pub machine: String,
+    #[debug(skip)]
     pub token: String,
     pub role: Role,
-}
-
-impl fmt::Debug for Machine {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Machine").field("machine", &self.machine).field("role", &self.role).finish_non_exhaustive()
-    }
 }
 
 /// Where people and sessions are kept. The error is a sentence.
@@ -129,8 +123,7 @@ impl Doors {
             return Err(Refusal::wrong_password());
         };
         keys.iter().for_each(|key| self.throttle.right(key));
-        let token: [u8; TOKEN_BYTES] = rand::rng().random();
-        let token = hex(&token);
+        let token = random_token();
         let now_ms = Clock::system().now_ms();
         let lasts_ms = i64::try_from(SESSION_LASTS.as_millis()).unwrap_or(0);
         let opened = self.people.open_session(hash_of(&token), person.name.clone(), now_ms, now_ms + lasts_ms);
@@ -187,6 +180,7 @@ fn hash_of(token: &str) -> [u8; 32] {
     Sha256::digest(token.as_bytes()).into()
 }
 
-fn hex(bytes: &[u8]) -> String {
+pub(crate) fn random_token() -> String {
+    let bytes: [u8; TOKEN_BYTES] = rand::rng().random();
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -1,6 +1,6 @@
 //! The page kit of the nodes: who may see what, how a page looks, and how it stays fresh.
 //!
-//! A feature brings its pages and their texts as one [`site::Feature`]; a node lists them. Everything that every page
+//! A feature brings its pages and their texts as [`site::Pages`]; a node lists them. Everything that every page
 //! needs is here: forms, tables, files, languages. Nothing is served without a right ([`page::Page`]) except the few
 //! things that are listed as open.
 //!
@@ -21,7 +21,7 @@ pub mod guard;
 pub mod headers;
 pub mod layout;
 pub mod live;
-pub mod operations;
+pub mod ops;
 pub mod page;
 pub mod password;
 pub mod refusal;
@@ -30,7 +30,6 @@ pub mod rights;
 pub mod routes;
 pub mod server;
 pub mod sheet;
-
 pub mod sign_in;
 pub mod site;
 pub mod table;

@@ -44,13 +44,7 @@ impl Role {
     }
 
     pub fn as_str(self) -> &'static str {
-        match self {
-            Role::HqAnalyst => "hq_analyst",
-            Role::HqAdmin => "hq_admin",
-            Role::Operator => "operator",
-            Role::StoreAdmin => "store_admin",
-            Role::Shop => "shop",
-        }
+        domain::word::word_of(&self)
     }
 }
 

@@ -1,5 +1,6 @@
 //! A node as its visitors see it, and the features that bring its pages.
 
+use std::any::Any;
 use std::sync::Arc;
 
 use actix_web::web::{Data, ServiceConfig};
@@ -24,22 +25,24 @@ pub struct MenuItem {
 
 type Share = Arc<dyn Fn(&mut ServiceConfig) + Send + Sync>;
 
-/// What a feature shows: a row in a node's list.
+/// The pages of a feature.
 #[derive(Clone)]
-pub struct Feature {
+pub struct Pages {
     menu: &'static [MenuItem],
     texts: &'static Texts,
     routes: fn() -> Vec<Guarded>,
+    ground: Arc<dyn Any + Send + Sync>,
     share: Share,
 }
 
-impl Feature {
-    pub fn new<G: Ground>(menu: &'static [MenuItem], routes: fn() -> Vec<Guarded>, ground: G) -> Feature {
-        let ground = Data::new(ground);
+impl Pages {
+    pub fn new<G: Ground>(menu: &'static [MenuItem], routes: fn() -> Vec<Guarded>, ground: G) -> Pages {
+        let ground = Arc::new(ground);
+        let data = Data::from(ground.clone());
         let share = move |config: &mut ServiceConfig| {
-            config.app_data(ground.clone());
+            config.app_data(data.clone());
         };
-        Feature { menu, texts: G::texts(), routes, share: Arc::new(share) }
+        Pages { menu, texts: G::texts(), routes, ground, share: Arc::new(share) }
     }
 }
 
@@ -50,13 +53,18 @@ pub struct Site {
     pub name: Arc<str>,
     pub clock: Clock,
     pub viewers: Viewers,
-    features: Arc<[Feature]>,
+    features: Arc<[Pages]>,
 }
 
 impl Site {
     /// The menu has the lines of the features in their order.
-    pub fn new(name: &str, clock: Clock, features: Vec<Feature>) -> Site {
+    pub fn new(name: &str, clock: Clock, features: Vec<Pages>) -> Site {
         Site { name: name.into(), clock, viewers: Viewers::default(), features: features.into() }
+    }
+
+    /// What a feature's pages are drawn from, if the node has that feature.
+    pub fn ground<G: Ground>(&self) -> Option<&G> {
+        self.features.iter().find_map(|feature| feature.ground.downcast_ref())
     }
 
     pub fn frame<'a>(&'a self, title: &'a str, here: &'a str, visitor: &'a Visitor) -> Frame<'a> {

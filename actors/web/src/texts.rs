@@ -112,14 +112,20 @@ impl Texts {
     }
 }
 
-/// Texts of every page.
-pub(crate) static KIT: LazyLock<Texts> = LazyLock::new(|| {
-    Texts::new([
-        include_str!("../locales/en/kit.ftl"),
-        include_str!("../locales/ru/kit.ftl"),
-        include_str!("../locales/uk/kit.ftl"),
-    ])
-});
+/// Builds in the named Fluent files from the calling crate's `locales/{en,ru,uk}`, as a `LazyLock<Texts>`.
+#[macro_export]
+macro_rules! locales {
+    ($($file:literal),+) => {
+        std::sync::LazyLock::new(|| $crate::texts::Texts::new([
+            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/en/", $file))),+),
+            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/ru/", $file))),+),
+            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/uk/", $file))),+),
+        ]))
+    };
+}
+
+/// Texts that all pages share.
+static KIT: LazyLock<Texts> = locales!("kit.ftl");
 
 /// The texts of a feature, and those of every page, in one language.
 #[derive(Clone, Copy)]

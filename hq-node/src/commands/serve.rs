@@ -24,7 +24,7 @@ pub struct Serve {
 }
 
 pub(super) async fn run(command: Serve) -> anyhow::Result<()> {
-    let settings = Settings::read(&command.config)?;
+    let settings = Settings::read(&command.config, &crate::features::all())?;
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
     runtime::files::allow_all();
     // Needed even if the database is elsewhere: imports are kept in the folder.

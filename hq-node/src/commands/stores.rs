@@ -5,7 +5,7 @@ use domain::ids::StoreId;
 use link::admit::TokenTable;
 use link::apply::{Peer, PeerRole};
 use program::office::Office;
-use runtime::ops::OpsToken;
+use web::ops::OpsToken;
 
 #[derive(Debug, Args)]
 pub struct Store {

@@ -428,10 +428,11 @@ fn settings_refuse_an_unknown_key_in_one_sentence() {
     let file = folder.path().join("hq.toml");
     let read = |text: &str| {
         std::fs::write(&file, text).unwrap();
-        Settings::read(&file).map_err(|error| error.to_string().replace(&file.display().to_string(), "hq.toml"))
+        Settings::read(&file, &hq_node::features::all())
+            .map_err(|error| error.to_string().replace(&file.display().to_string(), "hq.toml"))
     };
     let unknown = read("data = \"data\"\nlisten_on = \"127.0.0.1:1\"\n").unwrap_err();
-    expect!["settings hq.toml: unknown field `listen_on`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `accounts_port`, `machines`, `stores`, `link`"].assert_eq(&unknown);
+    expect!["settings hq.toml: unknown field `listen_on`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`"].assert_eq(&unknown);
     let missing = read("name = \"HQ\"\n").unwrap_err();
     expect![[r#"settings hq.toml: missing configuration field "data""#]].assert_eq(&missing);
     let weak = read("data = \"d\"\n[[machines]]\nmachine = \"exchange\"\ntoken = \"short\"\nrole = \"hq_admin\"\n");
@@ -460,7 +461,11 @@ fn settings_refuse_an_unknown_key_in_one_sentence() {
     let part =
         "data = \"d\"\ndatabase = \"postgres://10.0.0.2/hq\"\nnats = \"nats://10.0.0.2\"\nroles = \"root, web\"\n";
     assert_eq!(read(part).unwrap().roles, [ProcessRole::Root, ProcessRole::Web]);
-    let good = Settings::read(std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/hq.toml"))).unwrap();
+    let good = Settings::read(
+        std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/hq.toml")),
+        &hq_node::features::all(),
+    )
+    .unwrap();
     assert_eq!(good.listen, "127.0.0.1:7700");
 }
 

@@ -129,6 +129,7 @@ impl Counter {
             token: TOKEN.to_owned(),
             credentials: None,
             reconnect: TILL_RECONNECT,
+            kept: None,
             screen: None,
         });
         let counter = Counter { till: till.await.expect("a till"), in_device };

@@ -17,7 +17,7 @@ use web::refusal::Refusal;
 use web::rights::{CloseDays, Right, ViewStores};
 use web::routes::{Guarded, get, post};
 use web::sheet::seen_at;
-use web::site::{Feature, MenuItem};
+use web::site::{MenuItem, Pages};
 use web::table::{Cell, Table, TableOf};
 use web::texts::{Texts, Words};
 
@@ -44,9 +44,8 @@ impl Ground for Days {
     }
 }
 
-/// The row of a store's list of features.
-pub fn feature(days: Days) -> Feature {
-    Feature::new(&MENU, routes, days)
+pub fn pages(days: Days) -> Pages {
+    Pages::new(&MENU, routes, days)
 }
 
 const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "days-menu", right: Right::ViewStores }];

@@ -4,38 +4,24 @@
 
 use std::fmt;
 
-use actix_web::{HttpResponse, web};
 use prometheus_client::collector::Collector;
-use prometheus_client::encoding::text::encode;
 use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric};
 use prometheus_client::metrics::counter::ConstCounter;
 use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::Registry;
-use serde_json::json;
 
-use super::OpsState;
 use crate::node::{Counted, Node};
 use crate::stats::Counts;
 
-const CONTENT_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 /// A tree with more children is shown in part: a scrape must stay small. Compare `actors` with `actors_shown` to see
 /// it.
 const ACTORS_SHOWN_MAX: usize = 500;
 
-pub(super) fn registry(node: &Node) -> Registry {
+/// The metrics of the node and its actors, with the prefix `openstore`.
+pub fn registry(node: &Node) -> Registry {
     let mut registry = Registry::with_prefix("openstore");
     registry.register_collector(Box::new(NodeMetrics(node.clone())));
     registry
-}
-
-pub(super) async fn show(state: web::Data<OpsState>) -> HttpResponse {
-    let mut text = String::new();
-    match encode(&mut text, &state.registry) {
-        Ok(()) => HttpResponse::Ok().content_type(CONTENT_TYPE).body(text),
-        Err(fmt::Error) => {
-            HttpResponse::InternalServerError().json(json!({ "error": "The metrics could not be written." }))
-        }
-    }
 }
 
 #[derive(Debug)]

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::OpsState;
-use crate::tap::RATE;
+use runtime::tap::RATE;
 
 #[derive(Debug, Deserialize)]
 pub(super) struct Asked {

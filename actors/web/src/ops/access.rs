@@ -4,7 +4,6 @@
 //! something only from a page of this very node: the cookie is `SameSite=Strict` and the origin is compared as well.
 
 use std::collections::VecDeque;
-use std::fmt;
 use std::hint::black_box;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -19,6 +18,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::{OpsState, page};
+use crate::doors::{bearer, random_token};
 
 /// 24 characters of a random token are beyond guessing over a network, so sign-in needs no lock-out.
 const TOKEN_MIN_CHARS: usize = 24;
@@ -29,7 +29,8 @@ const SESSION_LASTS: Duration = Duration::from_secs(12 * 3600);
 const SESSIONS_MAX: usize = 16;
 
 /// The secret that lets its bearer operate the node. It is never printed.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("OpsToken(***)")]
 pub struct OpsToken(Arc<str>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -44,7 +45,7 @@ impl OpsToken {
 
     /// A new random token, for a node that was given none.
     pub fn random() -> OpsToken {
-        OpsToken(random_id().into())
+        OpsToken(random_token().into())
     }
 
     /// The secret itself, to be written where only the operator can read it.
@@ -57,21 +58,10 @@ impl OpsToken {
     }
 }
 
-impl fmt::Debug for OpsToken {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("OpsToken(***)")
-    }
-}
-
 /// Compare in constant time, so that the duration does not reveal how much was right.
 fn same(one: &[u8], other: &[u8]) -> bool {
     let differing = one.iter().zip(other).fold(0, |differing, (a, b)| black_box(differing | (a ^ b)));
     one.len() == other.len() && differing == 0
-}
-
-fn random_id() -> String {
-    let bytes: [u8; 32] = rand::random();
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 #[derive(Default)]
@@ -81,7 +71,7 @@ pub(super) struct Sessions {
 
 impl Sessions {
     fn begin(&self) -> String {
-        let id = random_id();
+        let id = random_token();
         if let Ok(mut open) = self.open.lock() {
             open.retain(|(_, since)| since.elapsed() < SESSION_LASTS);
             if open.len() == SESSIONS_MAX {
@@ -113,8 +103,7 @@ enum Access {
 }
 
 fn access(state: &OpsState, request: &HttpRequest) -> Access {
-    let bearer = text_of(request, header::AUTHORIZATION).and_then(|value| value.strip_prefix("Bearer "));
-    if let Some(offered) = bearer {
+    if let Some(offered) = bearer(request) {
         return if state.token.is(offered) { Access::Granted } else { Access::Refused };
     }
     match request.cookie(SESSION_COOKIE) {
@@ -153,7 +142,7 @@ pub(super) async fn guard(
             let error = "This order came from a page of another site and was not carried out.";
             HttpResponse::Forbidden().json(json!({ "error": error }))
         }
-        Access::Refused if wants_page(request.request()) => page::sign_in(None),
+        Access::Refused if wants_page(request.request()) => page::sign_in(request.request(), false),
         Access::Refused => HttpResponse::Unauthorized()
             .insert_header((header::WWW_AUTHENTICATE, "Bearer"))
             .json(json!({ "error": "Only the operator of this node may do this: send its token as a bearer token." })),
@@ -169,7 +158,7 @@ pub(super) struct SignIn {
 pub(super) async fn sign_in(request: HttpRequest, state: web::Data<OpsState>, form: web::Form<SignIn>) -> HttpResponse {
     if !state.token.is(&form.token) {
         tracing::warn!(from = ?request.peer_addr(), "operator's sign-in refused");
-        return page::sign_in(Some("This is not the token of this node."));
+        return page::sign_in(&request, true);
     }
     tracing::info!(from = ?request.peer_addr(), "operator signed in");
     let cookie = session_cookie(&request, state.sessions.begin());

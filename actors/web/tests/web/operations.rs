@@ -5,14 +5,14 @@ use std::time::{Duration, Instant};
 
 use actix_web::{App, HttpServer};
 use prometheus_client::metrics::counter::Counter as Metric;
-use reqwest::header::{ACCEPT, CONTENT_TYPE, COOKIE, HOST, LOCATION, ORIGIN, SET_COOKIE};
+use reqwest::header::{ACCEPT, ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, HOST, LOCATION, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, StatusCode};
 use runtime::node::{ChildRef, Node, Tree};
-use runtime::ops::{self, OpsState, OpsToken};
 use runtime::spec::Strategy;
 use runtime::supervisor::Order;
 use runtime::tap::Outcome;
 use serde_json::{Value, json};
+use web::ops::{self, OpsState, OpsToken};
 
 use crate::actors::{Add, Broken, Counter, Disk, Fail, counter, eventually};
 
@@ -224,6 +224,21 @@ async fn a_person_signs_in_and_gives_orders_from_the_page_only() {
     assert_eq!(after.status(), StatusCode::UNAUTHORIZED);
     for asset in ["/ops/ops.css", "/ops/ops.js"] {
         assert_eq!(served.open(Method::GET, asset).send().await.expect("it answers").status(), StatusCode::OK);
+    }
+}
+
+#[actix_web::test]
+async fn the_page_is_in_the_language_of_the_operator() {
+    let served = served().await;
+    let cookie = served.session().await;
+    for (language, token, status) in
+        [("ru", "Токен оператора этого", ">работает<"), ("uk", "Токен оператора цього", ">працює<")]
+    {
+        let page = || served.open(Method::GET, "/ops").header(ACCEPT, "text/html").header(ACCEPT_LANGUAGE, language);
+        let form = page().send().await.expect("it answers").text().await.expect("text");
+        assert!(form.contains(token), "{form}");
+        let text = page().header(COOKIE, &cookie).send().await.expect("it answers").text().await.expect("text");
+        assert!(text.contains(status) && text.contains("action=\"/ops/actors/till/1/restart\""), "{text}");
     }
 }
 

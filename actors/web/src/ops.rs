@@ -6,7 +6,6 @@
 
 mod access;
 mod health;
-mod metrics;
 mod page;
 mod tap;
 
@@ -21,8 +20,9 @@ use serde::Serialize;
 use serde_json::json;
 
 pub use self::access::{OpsToken, WeakToken};
-use crate::node::{ChildView, Node};
-use crate::supervisor::Order;
+pub use self::page::menu_entry;
+use runtime::node::{ChildView, Node};
+use runtime::supervisor::Order;
 
 /// What the endpoints work with. Made once per process and cloned into each worker of its HTTP server.
 #[derive(Clone)]
@@ -40,7 +40,7 @@ pub type Need = Arc<dyn Fn() -> BoxFuture<'static, Result<(), String>> + Send + 
 impl OpsState {
     /// `register` adds the metrics of the node's features to its own; names get the prefix `openstore`.
     pub fn new(node: Node, token: OpsToken, register: impl FnOnce(&mut Registry)) -> OpsState {
-        let mut registry = metrics::registry(&node);
+        let mut registry = runtime::metrics::registry(&node);
         register(&mut registry);
         OpsState { node, token, sessions: Arc::default(), registry: Arc::new(registry), needs: None }
     }
@@ -60,7 +60,7 @@ pub fn configure(config: &mut web::ServiceConfig, state: OpsState) {
         .route("/ops/ops.css", web::get().to(page::style))
         .route("/ops/ops.js", web::get().to(page::script))
         .route("/ops/sign-in", web::post().to(access::sign_in))
-        .service(web::resource("/metrics").wrap(from_fn(access::guard)).route(web::get().to(metrics::show)))
+        .service(web::resource("/metrics").wrap(from_fn(access::guard)).route(web::get().to(metrics)))
         .service(
             web::scope("/ops")
                 .wrap(from_fn(access::guard))
@@ -74,6 +74,7 @@ pub fn configure(config: &mut web::ServiceConfig, state: OpsState) {
         );
 }
 
+const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 /// Children of these kinds are the node's links; their state tells cursors, lag and credit.
 const LINK_KINDS: [&str; 2] = ["uplink", "downlinks"];
 
@@ -95,6 +96,14 @@ async fn links(state: web::Data<OpsState>) -> HttpResponse {
             json_answer(&json!({ "node": seen.name, "links": links }))
         }
         None => gone(),
+    }
+}
+
+async fn metrics(state: web::Data<OpsState>) -> HttpResponse {
+    let mut text = String::new();
+    match prometheus_client::encoding::text::encode(&mut text, &state.registry) {
+        Ok(()) => HttpResponse::Ok().content_type(OPEN_METRICS).body(text),
+        Err(_) => HttpResponse::InternalServerError().json(json!({ "error": "The metrics could not be written." })),
     }
 }
 

@@ -1,0 +1,133 @@
+//! A feature as one row in a server's list: its actors, pages, settings section and commands.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use link::admit::Admit;
+use link::apply::Apply;
+use link::bell::Bell;
+use link::datasets::table::TableDatasets;
+use link::downlinks::{DownlinkSettings, Downlinks};
+use link::requests::Answer;
+use migrations::database::Database;
+use runtime::chore::Chore;
+use runtime::clock::Clock;
+use runtime::disk::Disk;
+use runtime::node::{ChildRef, Tree};
+use runtime::spec::Strategy;
+use sea_orm::DbBackend;
+use serde::de::DeserializeOwned;
+use web::site::{Pages, Site};
+
+use crate::commands::{Commands, Run};
+use crate::settings::{Section, Sections};
+
+/// Partitions are created two months ahead, so a failed attempt leaves weeks to retry.
+const PARTITION_EVERY: Duration = Duration::from_secs(6 * 3_600);
+
+/// The actor that holds the links of the nodes below.
+pub type Links = ChildRef<Downlinks>;
+/// The feature's pages, if it has any. An error keeps the node from starting.
+pub type Grown = anyhow::Result<Option<Pages>>;
+
+/// What both a head office and a store server offer their features while the tree is built.
+pub struct Host {
+    pub tree: Tree,
+    /// The node's data folder.
+    pub folder: PathBuf,
+    pub database: Database,
+    pub clock: Clock,
+    pub sections: Sections,
+    /// Rung when documents from below were committed.
+    pub committed: Bell,
+    pub datasets: Arc<TableDatasets>,
+    /// Rung when a dataset has changed.
+    pub datasets_changed: Bell,
+    /// Applies documents from below. A feature that starts before the links may wrap it to take its own kinds.
+    pub apply: Arc<dyn Apply>,
+    /// Answers requests from below, and is wrapped in the same way.
+    pub answer: Arc<dyn Answer>,
+}
+
+enum Grow<N> {
+    BeforeLinks(fn(&mut Host, &N) -> Grown),
+    AfterLinks(fn(&mut Host, &N, &Links) -> Grown),
+}
+
+/// `N` is what only one kind of node offers. A feature that is generic over it fits both lists.
+pub struct Feature<N> {
+    grow: Grow<N>,
+    pub section: Option<Section>,
+    pub commands: Option<Commands>,
+}
+
+impl<N> Feature<N> {
+    /// `grow` adds a group with the feature's actors to the tree. They start before the links and stop after them.
+    pub fn new(grow: fn(&mut Host, &N) -> Grown) -> Feature<N> {
+        Feature { grow: Grow::BeforeLinks(grow), section: None, commands: None }
+    }
+
+    /// For a feature whose actors query the links.
+    pub fn after_links(grow: fn(&mut Host, &N, &Links) -> Grown) -> Feature<N> {
+        Feature { grow: Grow::AfterLinks(grow), section: None, commands: None }
+    }
+
+    /// The optional table `[name]` of the settings file; `grow` finds it in [`Host::sections`].
+    pub fn section<S: DeserializeOwned + Send + Sync + 'static>(self, name: &'static str) -> Feature<N> {
+        Feature { section: Some(Section::of::<S>(name)), ..self }
+    }
+
+    pub fn commands<C: Run>(self) -> Feature<N> {
+        Feature { commands: Some(Commands::of::<C>()), ..self }
+    }
+}
+
+impl Host {
+    /// Grow `features`, and `links` in their midst. The site is called `name`; its menu follows the list.
+    pub fn grow<N>(
+        &mut self,
+        name: &str,
+        features: &[Feature<N>],
+        node: &N,
+        links: impl FnOnce(&mut Host) -> Links,
+    ) -> anyhow::Result<(Links, Site)> {
+        let mut pages = vec![None; features.len()];
+        for (feature, pages) in features.iter().zip(&mut pages) {
+            if let Grow::BeforeLinks(grow) = feature.grow {
+                *pages = grow(self, node)?;
+            }
+        }
+        let links = links(self);
+        for (feature, pages) in features.iter().zip(&mut pages) {
+            if let Grow::AfterLinks(grow) = feature.grow {
+                *pages = grow(self, node, &links)?;
+            }
+        }
+        let pages = pages.into_iter().flatten().chain([web::ops::menu_entry()]).collect();
+        Ok((links, Site::new(name, self.clock.clone(), pages)))
+    }
+
+    /// A factory for the actor of the links, with the handlers as features have wrapped them by now.
+    pub fn downlinks(&self, settings: DownlinkSettings, admit: Arc<dyn Admit>) -> impl Fn() -> Downlinks + use<> {
+        let (database, apply, answer) = (self.database.clone(), self.apply.clone(), self.answer.clone());
+        let (changed, committed) = (self.datasets_changed.clone(), self.committed.clone());
+        let (settings, datasets) = (settings.clock(self.clock.clone()), self.datasets.clone());
+        move || {
+            Downlinks::new(database.clone(), settings.clone(), admit.clone(), apply.clone())
+                .datasets_from(datasets.clone(), changed.clone())
+                .answers(answer.clone())
+                .ring(committed.clone())
+        }
+    }
+}
+
+/// Add the group `database` of a server: it watches the disk and, on PostgreSQL, creates the coming months' partitions.
+pub fn housekeeping(tree: &mut Tree, folder: &Path, database: &Database) {
+    tree.group("database", Strategy::OneForOne).child(Disk::of(folder).monitor());
+    let writer = database.writer.clone();
+    if writer.get_database_backend() == DbBackend::Postgres {
+        let partition = async move || migrations::months::keep(&writer).await;
+        tree.child(Chore::spec("database/months", Duration::ZERO, PARTITION_EVERY, partition));
+    }
+}

@@ -1,0 +1,144 @@
+//! The operator's page: the tree as a table, with a button for every order that makes sense now.
+
+use std::sync::LazyLock;
+use std::time::Duration;
+
+use actix_web::http::header;
+use actix_web::{HttpRequest, HttpResponse, web};
+use askama::Template;
+use chrono::{DateTime, Local};
+
+use super::{OpsState, gone, is_link};
+use crate::page::Ground;
+use crate::rights::Right;
+use crate::site::{MenuItem, Pages};
+use crate::texts::{Language, Texts, Words};
+use runtime::dead_letters::DeadLetter;
+use runtime::node::{ChildView, Node};
+use runtime::stats::Status;
+
+/// Enough to see a pattern; the rest is in `/ops/dead-letters`.
+const LETTERS_SHOWN_MAX: usize = 20;
+/// Everything comes from this node; nothing inline runs, nobody may frame it.
+const CONTENT_SECURITY: &str = "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; \
+                                form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
+
+static TEXTS: LazyLock<Texts> = crate::locales!("ops.ftl");
+
+#[derive(Clone)]
+struct Operations;
+
+impl Ground for Operations {
+    fn texts() -> &'static Texts {
+        &TEXTS
+    }
+}
+
+/// Links to this page from a node's menu. Its routes are not the site's: they are guarded by the operator's token.
+pub fn menu_entry() -> Pages {
+    Pages::new(&[MenuItem { href: "/ops", label: "operations", right: Right::OperateNode }], Vec::new, Operations)
+}
+
+#[derive(Template)]
+#[template(path = "ops.html")]
+struct OpsPage<'a> {
+    words: Words,
+    node: &'a Node,
+    children: &'a [ChildView],
+    links: Vec<&'a ChildView>,
+    letters: Vec<DeadLetter>,
+}
+
+#[derive(Template)]
+#[template(path = "ops_sign_in.html")]
+struct SignInPage {
+    words: Words,
+    is_refused: bool,
+}
+
+impl OpsPage<'_> {
+    fn state(&self, child: &ChildView) -> String {
+        child.state.as_ref().map(|state| format!("{state:#}")).unwrap_or_default()
+    }
+
+    fn orders(&self, child: &ChildView) -> &'static [&'static str] {
+        match child.status {
+            Status::Waiting => &[],
+            Status::Running | Status::Busy => &["restart", "pause", "stop"],
+            Status::Paused => &["resume", "restart", "stop"],
+            Status::Stopped | Status::Failed => &["start"],
+            Status::Starting | Status::Stuck | Status::Restarting => &["restart", "stop"],
+        }
+    }
+
+    fn summary(&self) -> String {
+        let uptime = self.duration(self.node.uptime());
+        self.words.with("ops-summary", [("uptime", uptime.into()), ("actors", self.children.len().into())])
+    }
+
+    fn oldest(&self, child: &ChildView) -> String {
+        self.duration(Duration::from_millis(child.oldest_age_ms))
+    }
+
+    fn rate(&self, child: &ChildView) -> String {
+        self.words.number(&format!("{:.1}", child.rates.handled_per_s))
+    }
+
+    fn time(&self, letter: &DeadLetter) -> String {
+        let at = DateTime::from_timestamp_millis(letter.at_ms).unwrap_or_default().with_timezone(&Local);
+        format!("{} {}", self.words.day(at.date_naive()), at.format("%H:%M:%S"))
+    }
+
+    fn duration(&self, duration: Duration) -> String {
+        let seconds = duration.as_secs();
+        let (key, n, rest) = match seconds {
+            0 => ("ops-milliseconds", duration.subsec_millis().into(), 0),
+            1..60 => ("ops-seconds", seconds, 0),
+            60..3600 => ("ops-minutes", seconds / 60, seconds % 60),
+            3600..86_400 => ("ops-hours", seconds / 3600, seconds / 60 % 60),
+            _ => ("ops-days", seconds / 86_400, seconds / 3600 % 24),
+        };
+        self.words.with(key, [("n", n.into()), ("rest", rest.into())])
+    }
+}
+
+pub(super) async fn show(request: HttpRequest, state: web::Data<OpsState>) -> HttpResponse {
+    let Some(seen) = state.node.look().await else { return gone() };
+    let page = OpsPage {
+        words: Words::new(&TEXTS, Language::of(&request)),
+        node: &state.node,
+        children: &seen.children,
+        links: seen.children.iter().filter(|child| is_link(child)).collect(),
+        letters: state.node.dead_letters().newest().into_iter().rev().take(LETTERS_SHOWN_MAX).collect(),
+    };
+    html(HttpResponse::Ok(), &page)
+}
+
+/// The sign-in form; `is_refused` after a wrong token.
+pub(super) fn sign_in(request: &HttpRequest, is_refused: bool) -> HttpResponse {
+    html(HttpResponse::Unauthorized(), &SignInPage { words: Words::new(&TEXTS, Language::of(request)), is_refused })
+}
+
+pub(super) async fn style() -> HttpResponse {
+    HttpResponse::Ok().content_type("text/css; charset=utf-8").body(include_str!("../../assets/ops.css"))
+}
+
+pub(super) async fn script() -> HttpResponse {
+    HttpResponse::Ok().content_type("text/javascript; charset=utf-8").body(include_str!("../../assets/ops.js"))
+}
+
+fn html(mut answer: actix_web::HttpResponseBuilder, page: &impl Template) -> HttpResponse {
+    match page.render() {
+        Ok(text) => answer
+            .content_type("text/html; charset=utf-8")
+            .insert_header((header::CONTENT_SECURITY_POLICY, CONTENT_SECURITY))
+            .insert_header((header::CACHE_CONTROL, "no-store"))
+            .insert_header((header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
+            .insert_header((header::REFERRER_POLICY, "same-origin"))
+            .body(text),
+        Err(error) => {
+            tracing::error!(%error, "page not rendered");
+            HttpResponse::InternalServerError().body("The page could not be drawn; the log of the node says why.")
+        }
+    }
+}

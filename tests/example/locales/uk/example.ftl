@@ -1,0 +1,4 @@
+large-title = Великі чеки
+large-none = Таких великих чеків немає.
+column-store = Магазин
+column-total = Сума
