@@ -1,4 +1,4 @@
-//! What a child must be: build it, start it, give it messages one at a time, look at it.
+//! The traits of a supervised actor: starting, handling one message at a time, and reporting its state.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,7 +25,7 @@ pub trait Actor: Sized + Unpin + 'static {
         std::future::ready(Ok(()))
     }
 
-    /// The last thing it does when it is stopped in order; not called after a failure.
+    /// Called on an orderly stop, but not after a failure.
     fn stopping(&mut self) -> impl Future<Output = ()> {
         std::future::ready(())
     }

@@ -3,7 +3,7 @@
 use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
 
-/// Held for as long as the node runs; the system gives it up for a process that dies.
+/// A lock that is held while the node runs. The operating system releases it if the process dies.
 #[derive(Debug)]
 pub struct Claim {
     _file: File,
@@ -19,7 +19,7 @@ pub enum ClaimError {
 }
 
 impl Claim {
-    /// Claim the file `database`, whether it is there already or not, by a lock file beside it. Its folder is made.
+    /// Lock `database`, which need not exist yet, with a lock file next to it. Creates its folder.
     pub fn take(database: &Path) -> Result<Claim, ClaimError> {
         let file = database.with_extension("lock");
         let opened = database.parent().map_or(Ok(()), std::fs::create_dir_all).and_then(|()| File::create(&file));

@@ -34,7 +34,7 @@ impl Clock {
         Clock { hand: Some(Arc::new(hand)), zone: None }
     }
 
-    /// The same time, read in another zone while there is one.
+    /// The same clock in another time zone, whenever one is set.
     pub fn in_zone(&self, zone: watch::Receiver<Option<FixedOffset>>) -> Clock {
         Clock { hand: self.hand.clone(), zone: Some(zone) }
     }
@@ -65,7 +65,7 @@ impl Clock {
         }
     }
 
-    /// Set a clock that is set by hand. It ignores an earlier time than it shows; the machine's clock is never changed.
+    /// Set a manual clock. Earlier times are ignored, and the machine's clock is never changed.
     pub fn set(&self, now: DateTime<FixedOffset>) {
         if let Some(hand) = &self.hand {
             hand.utc_ms.fetch_max(now.timestamp_millis(), Ordering::AcqRel);

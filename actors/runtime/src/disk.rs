@@ -16,15 +16,15 @@ use nix::sys::statvfs::statvfs;
 use crate::chore::Chore;
 use crate::spec::ChildSpec;
 
-/// From here on people are warned.
+/// Usage at which people are warned.
 pub const SCARCE_PERCENT: u64 = 95;
-/// From here on nothing new is begun.
+/// Usage at which no new work is started.
 pub const FULL_PERCENT: u64 = 99;
 const CHECK_EVERY: Duration = Duration::from_secs(600);
-/// A day of receipts, and some.
+/// More than a day of receipts.
 pub const BALLAST_BYTES: u64 = 64 * 1024 * 1024;
 
-/// Of a file system, in bytes.
+/// The size of a file system, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Space {
     pub used: u64,
@@ -39,7 +39,7 @@ pub enum Room {
 }
 
 impl Room {
-    /// How full it is, once somebody should know.
+    /// The usage in per cent, if it calls for a warning.
     pub fn worrying(self) -> Option<u64> {
         match self {
             Room::Enough => None,
@@ -59,7 +59,7 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// The disk on which `folder` lies.
+    /// The disk that holds `folder`.
     pub fn of(folder: &Path) -> Disk {
         let folder = folder.to_owned();
         Disk::measured_by(move || {
@@ -126,7 +126,7 @@ impl Disk {
     }
 }
 
-/// Blocks that are really taken, and not only promised.
+/// Allocates the blocks, because a sparse file would reserve nothing.
 fn lay(file: &Path, bytes: u64) -> io::Result<()> {
     let bytes = i64::try_from(bytes).map_err(io::Error::other)?;
     Ok(posix_fallocate(File::create(file)?, 0, bytes)?)

@@ -1,8 +1,8 @@
-//! How many files this process may have open: each link and each page that is looked at is one.
+//! The limit on open files. Each link and each live page takes one.
 
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
-/// Raise the limit to what the system allows. Services start with 1,024, which is enough for as many stores.
+/// Raise the soft limit to the hard one. Services start with 1,024, too few for a large chain.
 pub fn allow_all() {
     let raised = getrlimit(Resource::RLIMIT_NOFILE).and_then(|(soft, hard)| {
         setrlimit(Resource::RLIMIT_NOFILE, hard, hard)?;

@@ -38,7 +38,7 @@ pub(crate) enum Mode {
     Pause,
     /// Without an object, and shown with this status.
     Down(Status),
-    /// The node is leaving: the host itself ends.
+    /// The node is shutting down: the host itself ends.
     Gone,
 }
 
@@ -70,7 +70,7 @@ pub(crate) struct Observe;
 #[derive(Debug, Message)]
 #[rtype(result = "()")]
 pub(crate) enum Control {
-    /// Look at what is wanted.
+    /// Reconcile with `Wanted`.
     Attend,
     /// A task of the given generation unwound.
     TaskPanicked {
@@ -179,7 +179,7 @@ impl<A: Actor> Room<A> {
         Cause::NotStarted(text)
     }
 
-    /// End the object in order, in the time it has for that.
+    /// Stop the object gracefully, within its shutdown timeout.
     async fn end(&self, (mut actor, scope): Living<A>) {
         scope.ended.cancel();
         let stopping = tokio::time::timeout(self.slot.policy.shutdown_timeout, panics::caught(actor.stopping()));
@@ -192,7 +192,7 @@ impl<A: Actor> Room<A> {
     }
 }
 
-/// Bring the object to what is wanted of it. Returns when it may take messages; `None` when the host is to end.
+/// Bring the object to the wanted state. Returns when it can take messages, or `None` if the host must end.
 async fn settle<A: Actor>(room: Room<A>, mut living: Option<Living<A>>) -> Option<Living<A>> {
     let slot = &room.slot;
     let mut wanted = slot.wanted.subscribe();

@@ -1,4 +1,4 @@
-//! What a panic said and where, caught at the boundary at which it is noticed.
+//! Catches the panics of actors, with their message and location.
 //!
 //! A panic inside `caught` belongs to an actor: it is logged and its text is kept. Any other panic goes to the hook that
 //! was there before, so a failed assertion of a test or a fault of `main` is still printed as usual.
@@ -51,13 +51,13 @@ impl Drop for Inside {
     }
 }
 
-/// Do `work`. If it panics, the error is what the panic said.
+/// Run `work`. A panic becomes an error with its message.
 pub(crate) fn caught_now<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     let _inside = Inside::enter();
     panic::catch_unwind(AssertUnwindSafe(work)).map_err(|_| take_last())
 }
 
-/// Run `work` to its end. If it panics, the error is what the panic said.
+/// Await `work`. A panic becomes an error with its message.
 pub(crate) async fn caught<F: Future>(work: F) -> Result<F::Output, String> {
     let mut work = pin!(work);
     std::future::poll_fn(|context| match caught_now(|| work.as_mut().poll(context)) {

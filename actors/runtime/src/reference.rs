@@ -27,7 +27,7 @@ pub enum SendError {
     Interrupted,
 }
 
-/// A reference to an actor that handles `M`, whoever it is.
+/// A reference to any actor that handles `M`.
 pub struct ActorRef<M: Message>
 where
     M::Result: Send,

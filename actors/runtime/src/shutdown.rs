@@ -1,4 +1,4 @@
-//! When the operating system or a person at the keyboard wants the process to end.
+//! Signals that ask the process to stop.
 
 use tokio::signal::unix::{SignalKind, signal};
 

@@ -1,4 +1,4 @@
-//! The place of a child in its node: what references point at, whether anything lives there at the moment or not.
+//! A child's slot in its node. References point at it, whether or not the child is running.
 
 use std::any::type_name;
 use std::sync::Arc;
@@ -92,7 +92,7 @@ impl<A: Actor> Slot<A> {
         Ok(answered)
     }
 
-    /// The address of the mailbox, with a place in it taken.
+    /// Reserves room in the mailbox and returns its address.
     fn place(&self) -> Result<Arc<Addr<Host<A>>>, SendError> {
         let address = self.address.load_full().filter(|address| address.connected());
         match address {
@@ -148,7 +148,7 @@ impl<A: Actor> Slot<A> {
         self.control(Control::Attend);
     }
 
-    /// End the given generation here and now, whatever it is doing.
+    /// Abort the given generation at once.
     pub(crate) fn cut(&self, generation: u64) {
         if let Some(life) = self.life.load_full().filter(|life| life.generation == generation) {
             life.ended.cancel();

@@ -23,7 +23,7 @@ pub enum Strategy {
     OneForAll,
 }
 
-/// How long to wait before the next try: `min` times `factor` for each failure in a row, up to `max`, give or take `jitter_percent`.
+/// The delay before a retry: `min`, times `factor` per consecutive failure, up to `max`, with `jitter_percent`.
 #[derive(Clone, Copy, Debug)]
 pub struct Backoff {
     pub min: Duration,
@@ -70,7 +70,7 @@ impl Default for Intensity {
 pub enum Overflow {
     /// The sender is told so, and the message is a dead letter.
     Refuse,
-    /// It is dropped and counted; for news that the next one replaces.
+    /// It is dropped and counted; for updates that the next one supersedes.
     DropNewest,
 }
 

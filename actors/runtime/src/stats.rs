@@ -69,7 +69,7 @@ struct Sample {
 #[derive(Debug, Default)]
 pub struct Stats {
     counts: Mutex<Counts>,
-    /// One question about the state is under way: a child that does not answer is not asked again.
+    /// A request for the state is pending: a child that does not answer is not asked again.
     pub(crate) being_observed: AtomicBool,
     /// Where its messages are shown, while somebody watches them.
     pub(crate) tap: ArcSwapOption<Tap>,
@@ -88,7 +88,7 @@ pub(crate) struct Counts {
     /// Why it last went down: a panic, or what kept it from starting.
     pub(crate) last_failure: Option<String>,
     pub(crate) last_state: Option<serde_json::Value>,
-    /// When each message came that waits, without the current one.
+    /// Arrival times of the queued messages, without the current one.
     waiting: VecDeque<Instant>,
     busy_since: Option<Instant>,
     samples: VecDeque<Sample>,

@@ -193,7 +193,7 @@ impl Handler<Down> for Supervisor {
         if self.leaving {
             return;
         }
-        // A new host begins with the permission of the lost one used up, whichever that was.
+        // A new host must not reuse the start permission of the lost one.
         let host_lost = matches!(message.cause, Cause::HostLost);
         if host_lost {
             entry.child.launch(context.address());
@@ -306,7 +306,7 @@ impl Supervisor {
         entry.child.want(Wanted { mode, start: entry.start, drain: false });
     }
 
-    /// Permit one start. An object that is still there is ended first, in order or, when its time is over, cut off.
+    /// Permit one start. A running object is stopped first, and aborted if it exceeds its timeout.
     fn start(&mut self, index: usize, context: &mut Context<Supervisor>) {
         self.cut_later(index, context);
         let entry = &mut self.entries[index];
@@ -319,7 +319,7 @@ impl Supervisor {
         self.want(index, Mode::Run);
     }
 
-    /// An operator's start: what happened before is forgotten.
+    /// A start by an operator resets the failure history.
     fn start_anew(&mut self, index: usize, context: &mut Context<Supervisor>) {
         let entry = &mut self.entries[index];
         entry.held = false;

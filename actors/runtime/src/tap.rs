@@ -1,4 +1,4 @@
-//! A look at the messages of one actor while they are handled: what came, how long it took, what came of it.
+//! Samples the messages of one actor as they are handled: type, duration and outcome.
 //!
 //! It never holds the actor up: a limited number per second is shown, the others are counted, and nobody waits for a
 //! viewer who does not read. The contents of messages are not shown.
@@ -26,7 +26,7 @@ pub struct Seen {
     /// Messages that waited behind it.
     pub waiting: usize,
     pub outcome: Outcome,
-    /// Messages since the one shown before that were not shown.
+    /// Messages skipped since the previous sample.
     pub left_out: u64,
 }
 
@@ -51,7 +51,7 @@ pub(crate) struct Tap {
 }
 
 impl Tap {
-    /// `rate` is held to [`RATE_MAX`].
+    /// `rate` is capped at [`RATE_MAX`].
     pub(crate) fn new(rate: u32) -> (Tap, mpsc::Receiver<Seen>) {
         let rate = rate.clamp(1, RATE_MAX);
         let (lines, seen) = mpsc::channel(rate as usize);
@@ -67,7 +67,7 @@ impl Tap {
         waiting: impl FnOnce() -> usize,
         outcome: Outcome,
     ) -> bool {
-        // The clock was read when the message began: reading it again would be most of what a look costs.
+        // Reuses the message's start time: reading the clock again would be most of the tap's cost.
         let at = begun.unwrap_or_else(Instant::now).saturating_duration_since(self.made);
         let at_ms = u64::try_from(at.as_millis()).unwrap_or(u64::MAX);
         if at_ms >= self.window_ms.load(Relaxed) + SECOND_MS {

@@ -1,4 +1,4 @@
-//! Bars as SVG inside the page. The numbers themselves stand in the table beside the chart, for everybody.
+//! Bar charts as inline SVG. The table next to a chart has the same numbers, for accessibility.
 
 use askama::Template;
 use domain::money::Money;
@@ -7,7 +7,7 @@ use crate::texts::Words;
 
 /// More bars than this are thinner than a line; the newest are shown.
 pub const BARS_MAX: usize = 62;
-/// A bar that stands alone would fill the picture.
+/// Otherwise a single bar would fill the chart.
 const BARS_MIN: usize = 7;
 /// More labels than this run into each other under the bars.
 const LABELS_MAX: usize = 14;
@@ -51,7 +51,7 @@ struct Chart {
     labels: Vec<Label>,
 }
 
-/// Bars that stand, for amounts in the order of time; `None` if there is nothing to draw. `width` and `height` give the
+/// Vertical bars for amounts over time; `None` if there is nothing to draw. `width` and `height` give the
 /// proportions.
 pub fn standing(words: &Words, labels: Vec<String>, amounts: &[Money], width: u16, height: u16) -> Option<String> {
     let skipped = labels.len().saturating_sub(BARS_MAX);
@@ -87,7 +87,7 @@ pub fn standing(words: &Words, labels: Vec<String>, amounts: &[Money], width: u1
     drawn(&chart)
 }
 
-/// Bars that lie, for the largest of things that have names; the first stands at the top.
+/// Horizontal bars for a ranking, with the first at the top.
 pub fn lying(words: &Words, labels: Vec<String>, amounts: &[Money], width: u16) -> Option<String> {
     if amounts.is_empty() {
         return None;
@@ -96,7 +96,7 @@ pub fn lying(words: &Words, labels: Vec<String>, amounts: &[Money], width: u16) 
     let scale = Scale::of(amounts);
     let longest = labels.iter().map(|label| label.chars().count()).max().unwrap_or_default();
     let left = (length(longest) * LETTER_WIDTH).min(width / 3) + 2 * EDGE;
-    // The last mark's text stands half beside the plot.
+    // Half of the last tick's label overhangs the plot.
     let plot_width = width - left - scale.label_width(words) / 2 - EDGE;
     let rows_height = ROW_HEIGHT * length(amounts.len());
     let height = rows_height + LINE_HEIGHT + EDGE;
@@ -120,7 +120,7 @@ pub fn lying(words: &Words, labels: Vec<String>, amounts: &[Money], width: u16) 
     drawn(&chart)
 }
 
-/// Marks at round amounts, from the lowest bar or zero to the highest; in minor units.
+/// Ticks at round amounts, from the lowest bar or zero to the highest; in minor units.
 struct Scale {
     step: i64,
     from: i64,
@@ -134,7 +134,7 @@ impl Scale {
         let step = round_top(highest.max(lowest.saturating_neg())) / SPLITS;
         let marks = |length: i64| length / step + i64::from(length % step != 0);
         let (below, above) = (marks(lowest.saturating_neg()), marks(highest));
-        // Without any sales there is still a ground to stand on.
+        // The axis needs a range even without sales.
         Scale { step, from: -below * step, to: if below + above == 0 { step } else { above * step } }
     }
 
@@ -143,7 +143,7 @@ impl Scale {
         (self.from / step..=self.to / step).map(move |mark| mark * step)
     }
 
-    /// How far along a plot of this length an amount lies.
+    /// The position of an amount on an axis of this length.
     fn place(&self, amount: i64, length: i64) -> i64 {
         let place = i128::from(shown(amount) - self.from) * i128::from(length) / i128::from(self.to - self.from);
         i64::try_from(place).unwrap_or_default()

@@ -1,4 +1,4 @@
-//! The doors of a node: signing in and out, sessions, and tokens of machines.
+//! Authentication: signing in and out, sessions, and API tokens.
 //!
 //! A session is a random token in a cookie that scripts cannot read and other sites cannot send; the node keeps its
 //! SHA-256 (WB-2), so a session can be ended from here and cannot be made from a copy of the database.
@@ -27,7 +27,7 @@ const TOKEN_BYTES: usize = 32;
 /// Longest name that is looked up.
 const NAME_CHARS_MAX: usize = 100;
 
-/// Who is at the door.
+/// An authenticated person or machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Visitor {
     pub name: String,
@@ -51,7 +51,7 @@ pub struct Person {
     pub enabled: bool,
 }
 
-/// A machine that uses the interface, as the settings name it.
+/// An API client from the settings.
 #[derive(Clone, derive_more::Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Machine {
@@ -99,7 +99,7 @@ pub struct Doors {
 }
 
 impl Doors {
-    /// `cookie` names the session of this kind of node: two nodes at one address do not take each other's. With `https`
+    /// `cookie` differs by kind of node, so that two nodes on one host keep separate sessions. With `https`
     /// the browser sends it over TLS only.
     pub fn new(people: impl People, tokens: Vec<ApiToken>, cookie: &'static str, https: bool) -> Doors {
         Doors { people: Arc::new(people), tokens: tokens.into(), cookie, https, throttle: Arc::default() }
@@ -132,7 +132,7 @@ impl Doors {
         Ok(self.cookie_of(token, false))
     }
 
-    /// End the session of this request; the cookie that removes the old one.
+    /// End the session of this request. Returns a cookie that clears the old one.
     pub async fn sign_out(&self, request: &HttpRequest) -> Result<Cookie<'static>, Refusal> {
         if let Some(token) = request.cookie(self.cookie) {
             self.people.end_session(hash_of(token.value())).await.map_err(Refusal::failed)?;

@@ -10,7 +10,7 @@ use crate::doors::{Doors, Visitor, bearer};
 use crate::refusal::Refusal;
 use crate::rights::Right;
 
-/// The visitor, who has the right. The guard of the route may have seen them already.
+/// The visitor, if they have the right. The route's guard may have authenticated them already.
 pub(crate) async fn visitor(request: &HttpRequest, right: Right) -> Result<Visitor, Refusal> {
     let seen = request.extensions().get::<Visitor>().cloned();
     match seen {
@@ -61,7 +61,7 @@ pub async fn same_origin<Body: MessageBody>(
     Ok(turned_away(request, refusal))
 }
 
-/// An answer, because an error would pass by what adds headers to every answer.
+/// A response, because an error would bypass the middleware that adds the security headers.
 fn turned_away<Body>(request: ServiceRequest, refusal: Refusal) -> ServiceResponse<EitherBody<Body>> {
     request.error_response(refusal).map_into_right_body()
 }

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 use crate::refusal::Refusal;
 
-/// Pages that are kept fresh at once; each holds a connection.
+/// Limit on open live pages; each holds a connection.
 pub const VIEWERS_MAX: usize = 200;
 /// A stream ends after this and the browser asks again, so that a session that was ended is noticed.
 const STREAM_LASTS: Duration = Duration::from_secs(300);
@@ -24,7 +24,7 @@ const STREAM_LASTS: Duration = Duration::from_secs(300);
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 /// A browser that lost its connection waits this long.
 const RETRY: Duration = Duration::from_secs(3);
-/// Changes are gathered for this long: faster than this nobody reads.
+/// Changes are batched for this long; nobody reads faster.
 const GATHER: Duration = Duration::from_millis(500);
 
 /// A part of a page by its name.
@@ -46,10 +46,10 @@ impl Default for Viewers {
     }
 }
 
-/// How a row of a table begins in a page. What has more than one is sent again row by row.
+/// The start of a table row. A fragment with several rows is updated row by row.
 const ROW: &str = "\n<tr>";
 
-/// A part as it is sent: whole, or the rows of it that changed, by their places.
+/// An update: the whole fragment, or its changed rows by index.
 #[derive(Serialize)]
 struct News<'a> {
     name: &'static str,
@@ -59,14 +59,14 @@ struct News<'a> {
     rows: Vec<(usize, &'a str)>,
 }
 
-/// What a browser shows: of each part a sum of every row.
+/// What a browser currently shows: a hash of each row of each fragment.
 #[derive(Debug, Default)]
 struct Shown {
     parts: BTreeMap<&'static str, Vec<u64>>,
 }
 
 impl Shown {
-    /// What the browser must be told. None: it shows this.
+    /// The update for the browser; `None` if it is up to date.
     fn event(&mut self, part: &Fragment) -> Option<String> {
         let rows: Vec<&str> = part.html.split(ROW).collect();
         let sums: Vec<u64> =
@@ -119,7 +119,7 @@ where
     Ok(HttpResponse::Ok()
         .content_type("text/event-stream")
         .insert_header((CACHE_CONTROL, "no-cache"))
-        // Packed, an event would wait for the next one.
+        // Compression would hold an event back until the next one.
         .insert_header(ContentEncoding::Identity)
         .streaming(all.map(Ok::<_, Infallible>)))
 }

@@ -25,7 +25,7 @@ pub trait Ground: Clone + Send + Sync + 'static {
     fn texts() -> &'static Texts;
 }
 
-/// A request by a visitor who has the right `R`, to a feature that draws from `G`. Fields of `G` are its own.
+/// A request by a visitor who has the right `R`, to a feature that draws from `G`. Dereferences to `G`.
 pub struct Page<R, G> {
     pub visitor: Visitor,
     pub site: Data<Site>,

@@ -5,11 +5,11 @@ use argon2::password_hash::phc::PasswordHash;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 use rand::RngExt as _;
 
-/// Shorter ones are guessed.
+/// Shorter passwords are easy to guess.
 pub const PASSWORD_CHARS_MIN: usize = 10;
 /// Longer ones only cost time.
 pub const PASSWORD_CHARS_MAX: usize = 200;
-/// Without letters and digits that are taken for each other.
+/// Without characters that look alike.
 const ALPHABET: &[u8] = b"abcdefghjkmnpqrstuvwxyz23456789";
 const RANDOM_CHARS: usize = 16;
 
@@ -29,7 +29,7 @@ pub fn hash(password: &str) -> Result<String, PasswordError> {
     hash.map(|hash| hash.to_string()).map_err(|error| PasswordError::Hash(error.to_string()))
 }
 
-/// Whether the password is right. Without a stored hash as much time is spent, and the answer is no.
+/// Whether the password is right. Without a stored hash it takes just as long and returns false.
 pub(crate) fn is_right(password: &str, stored: Option<&str>) -> bool {
     if password.chars().count() > PASSWORD_CHARS_MAX {
         return false;

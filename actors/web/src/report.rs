@@ -11,7 +11,7 @@ use crate::texts::{Words, spoken};
 
 pub use rows::Rows;
 
-/// Formats of files: their labels, and how an address asks for them.
+/// Download formats: the label, and the value of `format` in the address.
 pub const FILES: [(&str, &str); 3] = [("CSV", "csv"), ("Excel", "xlsx"), ("JSON", "json")];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub struct Column {
     /// As in CSV and JSON: lower case, one word.
     pub name: &'static str,
     pub kind: Kind,
-    /// Its sum over all rows says something.
+    /// Whether the column has a total.
     pub summed: bool,
 }
 

@@ -109,9 +109,9 @@ rights! {
     ChangeCatalogue: "change the catalogue",
     ChangePeople: "change people",
     ViewAccounts: "view accounts",
-    /// Who customers are, and corrections.
+    /// Edit customers and correct balances.
     ChangeAccounts: "change accounts",
-    /// Pay with them and top them up.
+    /// Pay from accounts and top them up.
     UseAccounts: "pay with accounts",
     /// Load, compare and empty scales; print labels.
     OperateScales: "operate scales",

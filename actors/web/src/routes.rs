@@ -1,4 +1,4 @@
-//! The routes of a node: each with the right it needs, and what is refused said in the node's own words.
+//! The routes of a node, each with the right it needs, and readable refusals of malformed requests.
 
 use std::fmt::Display;
 
@@ -59,7 +59,7 @@ fn unusable<E: Display>(part: &'static str) -> impl Fn(E, &HttpRequest) -> Error
     }
 }
 
-/// Serve these routes and the files that every page needs; for anything else the answer is that there is no such page.
+/// Serve these routes and the static assets. Anything else is a 404.
 pub fn configure(config: &mut web::ServiceConfig, routes: Vec<Guarded>, limits: Limits) {
     config
         .app_data(

@@ -31,7 +31,7 @@ use crate::{guard, headers, refusal};
 const CONNECTIONS_MAX: usize = 16_384;
 /// A line over a satellite, with a lost packet, takes seconds for a handshake. The side that dials waits as long.
 const HANDSHAKE_WITHIN: Duration = Duration::from_secs(15);
-/// A page that is being answered at the end is let finish.
+/// Grace period for requests in flight at shutdown.
 const STOPS_WITHIN_S: u64 = 5;
 /// Longer than that, so that the server itself ends what is left.
 const SHUTDOWN: Duration = Duration::from_secs(2 * STOPS_WITHIN_S);
@@ -94,7 +94,7 @@ impl WebServer {
     fn begin(&mut self, serve: &Serve, scope: &Scope<WebServer>) -> io::Result<SocketAddr> {
         let (address, server) = bind(serve)?;
         let handle = server.handle();
-        // Not a task of this actor: those are over when it is asked to stop.
+        // Not spawned in the scope, whose tasks are cancelled before `stopping` runs.
         let task = tokio::task::spawn_local(server);
         self.running = Some(Running { address, handle, task: task.abort_handle() });
         scope.spawn(async move {

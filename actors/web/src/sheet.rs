@@ -11,7 +11,7 @@ use crate::report;
 use crate::table::{Cell, Column, Table};
 use crate::texts::Words;
 
-/// Rows of a page; files have all.
+/// Most rows on a page; downloads have all.
 pub const ROWS_SHOWN: usize = 200;
 /// A text that is longer may take several lines.
 const WIDE_CHARS: usize = 60;
@@ -23,7 +23,7 @@ pub struct Section {
     pub filter: Option<Form>,
     pub facts: Vec<(String, String)>,
     pub table: Option<Table>,
-    /// Rows that are shown of more.
+    /// How many rows are shown, if the table was cut.
     cut_at: Option<usize>,
     /// Labels and addresses.
     pub links: Vec<(String, String)>,
@@ -40,7 +40,7 @@ impl Section {
         Section { note: note.into(), ..self }
     }
 
-    /// The table, with the link of a row from its first cell. `empty` stands there when there is no row.
+    /// Adds the table; a row's link is on its first cell. `empty` is shown if there are no rows.
     #[must_use]
     pub fn table(
         self,
@@ -82,7 +82,7 @@ impl Section {
     }
 }
 
-/// What a page says above all else: what was done, or why it was not.
+/// The message at the top of a page: what was done, or why it was not.
 #[derive(Clone, Debug, Default)]
 pub struct Told {
     pub done: Option<String>,
@@ -147,7 +147,7 @@ impl Sheet {
     }
 }
 
-/// After a change: to a page that can be loaded again.
+/// Redirects after a change, so that reloading does not repeat it.
 pub fn seen_at(address: &str) -> HttpResponse {
     HttpResponse::SeeOther().insert_header((header::LOCATION, address)).finish()
 }

@@ -58,7 +58,7 @@ pub struct Chosen {
     language: String,
 }
 
-/// The visitor's language from now on, and the page again from which it was chosen.
+/// Stores the visitor's language and redirects back to the page they were on.
 async fn choose_language(request: HttpRequest, form: web::Form<Chosen>) -> Result<HttpResponse, Refusal> {
     let language = Language::with_code(&form.language);
     let language = language.ok_or_else(|| Refusal::bad_request("There are no pages in this language."))?;

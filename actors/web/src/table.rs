@@ -55,7 +55,7 @@ pub struct Table {
     pub rows: Vec<Vec<Cell>>,
     /// Empty: no line of totals.
     pub totals: Vec<String>,
-    /// What stands there when there is no row.
+    /// Shown if there are no rows.
     pub empty: String,
 }
 

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 pub const COOKIE: &str = "language";
 /// Between groups of digits: narrow, and never a line break.
 const GROUP: char = '\u{202f}';
-/// Stands where there is nothing to say.
+/// Shown in place of a missing value.
 pub const NOTHING: &str = "\u{2013}";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,7 +107,7 @@ impl Texts {
     fn find(&self, language: Language, key: &str, args: &FluentArgs<'_>) -> Option<String> {
         let bundle = &self.bundles[language as usize];
         let pattern = bundle.get_message(key)?.value()?;
-        // What cannot be filled in is shown by its name.
+        // A missing argument is shown by its name.
         Some(bundle.format_pattern(pattern, Some(args), &mut Vec::new()).into_owned())
     }
 }
@@ -189,7 +189,7 @@ impl Words {
         self.number(&count.try_into().unwrap_or(i64::MAX).to_string())
     }
 
-    /// Digits with a point, as values of the shop print themselves.
+    /// Localises a plain decimal such as "1234.50".
     pub fn number(&self, plain: &str) -> String {
         grouped(plain, GROUP, if self.language == Language::En { '.' } else { ',' })
     }
@@ -209,7 +209,7 @@ impl Words {
         }
     }
 
-    /// How long ago, in the largest unit that says something.
+    /// How long ago, in the largest suitable unit.
     pub fn ago(&self, at_ms: i64, now_ms: i64) -> String {
         let passed = TimeDelta::milliseconds(now_ms.saturating_sub(at_ms).max(0));
         let (key, n) = match (passed.num_days(), passed.num_hours(), passed.num_minutes()) {

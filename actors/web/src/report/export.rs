@@ -1,4 +1,4 @@
-//! A table as the answer to a request: a file to be kept, or data for a program.
+//! A table as an HTTP response: a download, or JSON for a program.
 
 use actix_web::HttpResponse;
 use actix_web::http::header;
@@ -11,13 +11,13 @@ pub fn answer(name: &str, format: &str, made: &Table) -> Result<HttpResponse, Re
     Ok(respond(name, written(name, format, made)?))
 }
 
-/// The same, made on another thread than the one that answers others: a workbook of a year takes seconds.
+/// The same on a blocking thread, because a year's workbook takes seconds.
 pub async fn answer_beside(name: &'static str, format: String, made: Table) -> Result<HttpResponse, Refusal> {
     let written = actix_web::web::block(move || written(name, &format, &made)).await;
     Ok(respond(name, written.map_err(Refusal::failed)??))
 }
 
-/// The type, the end of the file's name, if it is one to be kept, and the body.
+/// Content type, file extension for a download, and body.
 type Written = (&'static str, Option<&'static str>, Vec<u8>);
 
 fn respond(name: &str, (kind, end, body): Written) -> HttpResponse {

@@ -1,4 +1,4 @@
-//! A report or a list while it is made: each column is named where its cells are read.
+//! Builds a report column by column, so that each column is named where its cells are read.
 
 use domain::money::Money;
 
