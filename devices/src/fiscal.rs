@@ -4,7 +4,8 @@
 //! [`FiscalError::NoAnswer`] and the caller looks with [`FiscalDevice::state`] and [`FiscalDevice::find_document`]
 //! before it registers anything again. Any other error means that no document was made.
 //!
-//! To add a protocol: write one file here and add one line to [`all`].
+//! To add a protocol: write its driver and, beside it, its emulator, and add it to [`all`]. The emulator implements
+//! `Speech` on top of the shared `CashRegister`, and [`Emulated`] for its `RegistrarHandle`.
 
 use std::io;
 use std::path::Path;
@@ -18,8 +19,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::choice::{Chosen, Protocol};
 use crate::port::Connector;
-use crate::sim::atol::AtolHandle;
-use crate::sim::shtrih::{EmulatorHandle, EmulatorSettings};
+use crate::sim::EmulatorSettings;
+use crate::sim::emulator::Emulator;
+use crate::sim::listen::Emulated;
+use crate::sim::register::handle::{RegistrarHandle, Speech};
 
 pub mod atol;
 mod details;
@@ -224,30 +227,49 @@ fn cannot<'a, T: Send + 'a>(what: &'static str) -> BoxFuture<'a, Result<T, Fisca
     Box::pin(async move { Err(FiscalError::Protocol { what: format!("its driver does not {what}") }) })
 }
 
+type Driver = fn(Connector, FiscalSettings) -> Box<dyn FiscalDevice>;
+type Standalone = fn(EmulatorSettings, Option<&Path>) -> io::Result<Box<dyn Emulator>>;
+
 /// A protocol that the till can be set to.
 pub struct FiscalProtocol {
-    /// The word in the settings.
+    /// Its name in the settings.
     pub name: &'static str,
-    pub driver: fn(Connector, FiscalSettings) -> Box<dyn FiscalDevice>,
-    /// An emulated device in this process, with what it remembers in a file. The file is the same for every protocol; one
-    /// that is not emulated answers `Unsupported`.
+    pub driver: Driver,
+    /// Starts an emulator in this process, with its memory in the given file. All protocols share the file format.
     pub emulator: fn(EmulatorSettings, &Path) -> io::Result<Connector>,
+    /// Starts the same emulator for other processes to connect to, with or without a memory file.
+    pub standalone: Standalone,
 }
 
-/// Every fiscal protocol that is spoken.
+impl FiscalProtocol {
+    /// A protocol whose emulator is `S`.
+    const fn new<S: Speech>(name: &'static str, driver: Driver) -> FiscalProtocol
+    where
+        RegistrarHandle<S>: Emulated,
+    {
+        FiscalProtocol {
+            name,
+            driver,
+            emulator: |settings, memory| Ok(RegistrarHandle::<S>::with_memory(settings, memory)?.connector()),
+            standalone: |settings, memory| match memory {
+                Some(path) => Ok(Box::new(RegistrarHandle::<S>::with_memory(settings, path)?)),
+                None => Ok(Box::new(RegistrarHandle::<S>::new(settings))),
+            },
+        }
+    }
+}
+
+/// Every supported fiscal protocol.
 pub fn all() -> &'static [FiscalProtocol] {
-    &[
-        FiscalProtocol {
-            name: "shtrih",
-            driver: |connector, settings| Box::new(shtrih::Shtrih::new(connector).with_settings(settings)),
-            emulator: |settings, memory| Ok(EmulatorHandle::with_memory(settings, memory)?.connector()),
-        },
-        FiscalProtocol {
-            name: "atol",
-            driver: |connector, settings| Box::new(atol::Atol::new(connector).with_settings(settings)),
-            emulator: |settings, memory| Ok(AtolHandle::with_memory(settings, memory)?.connector()),
-        },
-    ]
+    const ALL: &[FiscalProtocol] = &[
+        FiscalProtocol::new::<shtrih::emulator::Shtrih>("shtrih", |connector, settings| {
+            Box::new(shtrih::Shtrih::new(connector).with_settings(settings))
+        }),
+        FiscalProtocol::new::<atol::emulator::Server>("atol", |connector, settings| {
+            Box::new(atol::Atol::new(connector).with_settings(settings))
+        }),
+    ];
+    ALL
 }
 
 pub type FiscalChoice = Chosen<FiscalProtocol>;

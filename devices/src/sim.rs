@@ -2,18 +2,23 @@
 //!
 //! A simulator is a pure state machine (bytes and the time in, bytes out) inside a thin shell that moves the bytes. It
 //! can be given faults, so a test or a demonstration can show what happens when paper runs out or an answer is lost.
+//!
+//! The emulator of a fiscal or label-scale protocol lives beside its driver; only what they share is here.
 
-pub mod atol;
 pub mod cd5220;
 pub mod control;
+pub mod emulator;
 pub mod escpos;
 pub mod fault;
 pub mod label_scale;
 pub mod listen;
 pub mod scale;
-pub mod shtrih;
 pub mod zvt;
 
 mod journal;
 mod link;
-mod register;
+pub(crate) mod register;
+
+// The registrar that demos, training mode and tests of the till use.
+pub use crate::fiscal::shtrih::emulator as shtrih;
+pub use register::EmulatorSettings;

@@ -5,10 +5,10 @@ use std::net::SocketAddr;
 use std::process::{Child, Command, Stdio};
 
 use devices::fiscal;
+use devices::fiscal::atol::emulator::{AtolHandle, EmulatorSettings};
 use devices::label_scale::{self, LabelScaleSetup, ScaleItem, Wire};
 use devices::port::{PortAddress, connector};
 use devices::scale;
-use devices::sim::atol::{AtolHandle, EmulatorSettings};
 use devices::sim::cd5220::DisplayHandle;
 use devices::sim::control::{self, Controlled};
 use devices::sim::escpos::PrinterHandle;

@@ -4,11 +4,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use chrono::TimeDelta;
+use devices::fiscal::atol::emulator::AtolHandle;
 use devices::fiscal::atol::{self, Atol};
 use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt};
 use devices::port::Connector;
-use devices::sim::atol::AtolHandle;
 use devices::sim::fault::Fault;
 use devices::sim::listen::Emulated;
 use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings, StoredDocument, StoredKind};

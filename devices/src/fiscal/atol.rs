@@ -33,9 +33,10 @@ use link::{Answer, Lost, exchange};
 use tasks::REQUESTS;
 
 pub mod answers;
-pub(crate) mod errors;
+pub mod emulator;
+mod errors;
 mod link;
-pub(crate) mod tasks;
+mod tasks;
 
 /// Exchanges in a row that may fail before the server counts as gone.
 const FAILURES_MAX: u32 = 3;

@@ -22,8 +22,9 @@ use link::Link;
 pub use link::Timing;
 
 pub mod codec;
-pub(crate) mod commands;
-pub(crate) mod errors;
+mod commands;
+pub mod emulator;
+mod errors;
 mod link;
 mod marks;
 mod setup;

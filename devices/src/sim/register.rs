@@ -13,13 +13,13 @@ use super::fault::Fault;
 use crate::fiscal::{Login, TaxSystem};
 use memory::{DOCUMENTS_MAX, Event, Memory, Operation, PAYMENT_TYPES, StoredDocument, StoredKind, StoredLine};
 
-pub(super) mod handle;
-pub(super) mod memory;
+pub(crate) mod handle;
+pub(crate) mod memory;
 
 /// Printed lines that are kept to be looked at: a few long receipts.
 const PRINTED_LINES_MAX: usize = 10_000;
 /// The manufacturer's number of every simulated device.
-pub(super) const SERIAL: u32 = 12_345;
+pub(crate) const SERIAL: u32 = 12_345;
 /// A shift may not be longer.
 const SHIFT_MAX: TimeDelta = TimeDelta::hours(24);
 
@@ -42,7 +42,7 @@ impl Default for EmulatorSettings {
 
 /// Why a registrar does not do what it was told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Denied {
+pub(crate) enum Denied {
     /// A shift is opened that is open, or closed that is closed.
     WrongShiftState,
     ShiftClosed,
@@ -56,42 +56,42 @@ pub(super) enum Denied {
 
 /// A receipt that waits for its last check. Payments are by type, cash as the customer gave it.
 #[derive(Debug)]
-pub(super) struct NewReceipt {
-    pub(super) operation: Operation,
-    pub(super) lines: Vec<StoredLine>,
-    pub(super) payments: [Money; PAYMENT_TYPES],
-    pub(super) total: Money,
+pub(crate) struct NewReceipt {
+    pub(crate) operation: Operation,
+    pub(crate) lines: Vec<StoredLine>,
+    pub(crate) payments: [Money; PAYMENT_TYPES],
+    pub(crate) total: Money,
 }
 
 /// The document that was made of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Made {
-    pub(super) number: u32,
-    pub(super) sign: u32,
-    pub(super) change: Money,
+pub(crate) struct Made {
+    pub(crate) number: u32,
+    pub(crate) sign: u32,
+    pub(crate) change: Money,
 }
 
 #[derive(Debug)]
 pub struct CashRegister {
-    pub(super) settings: EmulatorSettings,
-    pub(super) memory: Memory,
+    pub(crate) settings: EmulatorSettings,
+    pub(crate) memory: Memory,
     /// Events that the shell has not yet written down; nothing is kept for a device without a file.
-    pub(super) unsaved: Option<Vec<Event>>,
+    pub(crate) unsaved: Option<Vec<Event>>,
     /// Name of the cashier for the next document.
-    pub(super) cashier: String,
-    pub(super) printed: VecDeque<String>,
-    pub(super) drawer_openings: u32,
-    pub(super) fault: Fault,
+    pub(crate) cashier: String,
+    pub(crate) printed: VecDeque<String>,
+    pub(crate) drawer_openings: u32,
+    pub(crate) fault: Fault,
     /// The real time, set before each command.
-    pub(super) now: NaiveDateTime,
+    pub(crate) now: NaiveDateTime,
     /// How far the device's clock is from the real one.
-    pub(super) clock_offset: TimeDelta,
+    pub(crate) clock_offset: TimeDelta,
     /// The last command stored a document.
-    pub(super) stored: bool,
+    pub(crate) stored: bool,
 }
 
 impl CashRegister {
-    pub(super) fn new(settings: EmulatorSettings, memory: Memory, is_saved: bool) -> CashRegister {
+    pub(crate) fn new(settings: EmulatorSettings, memory: Memory, is_saved: bool) -> CashRegister {
         CashRegister {
             settings,
             memory,
@@ -107,11 +107,11 @@ impl CashRegister {
     }
 
     /// What the device's clock shows.
-    pub(super) fn clock(&self) -> NaiveDateTime {
+    pub(crate) fn clock(&self) -> NaiveDateTime {
         self.now + self.clock_offset
     }
 
-    pub(super) fn open_shift(&mut self) -> Result<Made, Denied> {
+    pub(crate) fn open_shift(&mut self) -> Result<Made, Denied> {
         if self.memory.is_shift_open() {
             return Err(Denied::WrongShiftState);
         }
@@ -121,7 +121,7 @@ impl CashRegister {
         Ok(made)
     }
 
-    pub(super) fn close_shift(&mut self) -> Result<Made, Denied> {
+    pub(crate) fn close_shift(&mut self) -> Result<Made, Denied> {
         if !self.memory.is_shift_open() {
             return Err(Denied::WrongShiftState);
         }
@@ -133,7 +133,7 @@ impl CashRegister {
     }
 
     /// Whether [`CashRegister::register`] would make a document: its change.
-    pub(super) fn check(&self, receipt: &NewReceipt) -> Result<Money, Denied> {
+    pub(crate) fn check(&self, receipt: &NewReceipt) -> Result<Money, Denied> {
         self.working_shift()?;
         let NewReceipt { operation, lines, payments, total } = receipt;
         if lines.is_empty() || total.is_zero() {
@@ -155,7 +155,7 @@ impl CashRegister {
     }
 
     /// Check the payments, store the document, print it.
-    pub(super) fn register(&mut self, receipt: NewReceipt) -> Result<Made, Denied> {
+    pub(crate) fn register(&mut self, receipt: NewReceipt) -> Result<Made, Denied> {
         let change = self.check(&receipt)?;
         let NewReceipt { operation, lines, mut payments, total } = receipt;
         payments[0] -= change;
@@ -171,7 +171,7 @@ impl CashRegister {
         Ok(made)
     }
 
-    pub(super) fn move_cash(&mut self, into: bool, amount: Money) -> Result<(), Denied> {
+    pub(crate) fn move_cash(&mut self, into: bool, amount: Money) -> Result<(), Denied> {
         if self.is_shift_expired() {
             return Err(Denied::ShiftExpired);
         }
@@ -183,12 +183,12 @@ impl CashRegister {
         Ok(())
     }
 
-    pub(super) fn report_x(&mut self) {
+    pub(crate) fn report_x(&mut self) {
         self.print("ОТЧЕТ БЕЗ ГАШЕНИЯ".into());
         self.report_lines().into_iter().for_each(|line| self.print(line));
     }
 
-    pub(super) fn print(&mut self, line: String) {
+    pub(crate) fn print(&mut self, line: String) {
         if self.printed.len() == PRINTED_LINES_MAX {
             self.printed.pop_front();
         }
@@ -196,19 +196,19 @@ impl CashRegister {
     }
 
     /// A document may be made in the shift.
-    pub(super) fn working_shift(&self) -> Result<(), Denied> {
+    pub(crate) fn working_shift(&self) -> Result<(), Denied> {
         if !self.memory.is_shift_open() {
             return Err(Denied::ShiftClosed);
         }
         if self.is_shift_expired() { Err(Denied::ShiftExpired) } else { Ok(()) }
     }
 
-    pub(super) fn is_shift_expired(&self) -> bool {
+    pub(crate) fn is_shift_expired(&self) -> bool {
         self.memory.totals.opened_at.is_some_and(|opened| self.clock() - opened >= SHIFT_MAX)
     }
 
     /// The tax inside an amount, as the device computes it when none is given.
-    pub(super) fn tax(&self, group: u8, amount: Money) -> Money {
+    pub(crate) fn tax(&self, group: u8, amount: Money) -> Money {
         match group {
             0 | 4 => VatRate::percent(22).contained_in(amount),
             1 | 5 => VatRate::percent(10).contained_in(amount),
@@ -218,7 +218,7 @@ impl CashRegister {
         }
     }
 
-    pub(super) fn record(&mut self, event: Event) {
+    pub(crate) fn record(&mut self, event: Event) {
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.push(event.clone());
         }

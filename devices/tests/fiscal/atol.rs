@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use devices::fiscal::atol::emulator::{AtolHandle, EmulatorSettings};
 use devices::fiscal::atol::{Atol, Timing};
 use devices::fiscal::{FiscalDevice, FiscalError, FiscalKind, FiscalReceipt, FiscalSettings, Login};
 use devices::http::{self, Read};
 use devices::port::{self, BytePort, Connector};
-use devices::sim::atol::{AtolHandle, EmulatorSettings};
 use devices::sim::fault::Fault;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::watch;

@@ -143,17 +143,17 @@ impl<S: Speech> RegistrarHandle<S> {
     }
 
     /// Changes when every link is to be cut.
-    pub(in crate::sim) fn cut(&self) -> watch::Receiver<u64> {
+    pub(crate) fn cut(&self) -> watch::Receiver<u64> {
         self.shared.cut.subscribe()
     }
 
     /// Whether answers are held back.
-    pub(in crate::sim) fn held(&self) -> watch::Receiver<bool> {
+    pub(crate) fn held(&self) -> watch::Receiver<bool> {
         self.shared.held.subscribe()
     }
 
     /// Use the device, and write down what it did before anybody is told.
-    pub(in crate::sim) fn with<T>(&self, act: impl FnOnce(&mut S) -> T) -> T {
+    pub(crate) fn with<T>(&self, act: impl FnOnce(&mut S) -> T) -> T {
         // A panic inside a command is a defect that its own test shows; the device goes on as a real one would.
         let mut device = self.shared.device.lock().unwrap_or_else(PoisonError::into_inner);
         let Device { speech, file } = &mut *device;

@@ -8,11 +8,11 @@ use domain::quantity::Quantity;
 use serde::{Deserialize, Serialize};
 
 /// A storage of 36 months holds about this many documents.
-pub(in crate::sim) const DOCUMENTS_MAX: usize = 250_000;
+pub(crate) const DOCUMENTS_MAX: usize = 250_000;
 /// Lines are kept for the last documents only: the storage itself keeps none that the device can show.
 const DETAILED_DOCUMENTS_MAX: usize = 10_000;
-pub(in crate::sim) const PAYMENT_TYPES: usize = 16;
-pub(in crate::sim) const TAX_GROUPS: usize = 10;
+pub(crate) const PAYMENT_TYPES: usize = 16;
+pub(crate) const TAX_GROUPS: usize = 10;
 const DEPARTMENTS: usize = 16;
 
 /// The four operations, in the order of the registers.
@@ -25,11 +25,11 @@ pub enum Operation {
 }
 
 impl Operation {
-    pub(in crate::sim) const ALL: [Operation; 4] =
+    pub(crate) const ALL: [Operation; 4] =
         [Operation::Sale, Operation::Buy, Operation::SaleReturn, Operation::BuyReturn];
 
     /// Its value of tag 1054.
-    pub(in crate::sim) fn tag(self) -> u8 {
+    pub(crate) fn tag(self) -> u8 {
         match self {
             Operation::Sale => 1,
             Operation::SaleReturn => 2,
@@ -39,7 +39,7 @@ impl Operation {
     }
 
     /// Which way cash goes.
-    pub(in crate::sim) fn brings_cash(self) -> bool {
+    pub(crate) fn brings_cash(self) -> bool {
         matches!(self, Operation::Sale | Operation::BuyReturn)
     }
 }
@@ -84,7 +84,7 @@ pub struct StoredDocument {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::sim) enum Event {
+pub(crate) enum Event {
     Stored(Box<StoredDocument>),
     CashIn(Money),
     CashOut(Money),
@@ -93,44 +93,44 @@ pub(in crate::sim) enum Event {
 
 /// Totals that a closed shift clears.
 #[derive(Clone, Debug, Default)]
-pub(in crate::sim) struct ShiftTotals {
-    pub(in crate::sim) opened_at: Option<NaiveDateTime>,
-    pub(in crate::sim) payments: [[Money; 4]; PAYMENT_TYPES],
-    pub(in crate::sim) turnover: [[Money; 4]; TAX_GROUPS],
-    pub(in crate::sim) taxes: [[Money; 4]; TAX_GROUPS],
-    pub(in crate::sim) departments: [[Money; 4]; DEPARTMENTS],
-    pub(in crate::sim) receipts: [u16; 4],
-    pub(in crate::sim) cash_in: Money,
-    pub(in crate::sim) cash_out: Money,
-    pub(in crate::sim) cancelled: [Money; 4],
+pub(crate) struct ShiftTotals {
+    pub(crate) opened_at: Option<NaiveDateTime>,
+    pub(crate) payments: [[Money; 4]; PAYMENT_TYPES],
+    pub(crate) turnover: [[Money; 4]; TAX_GROUPS],
+    pub(crate) taxes: [[Money; 4]; TAX_GROUPS],
+    pub(crate) departments: [[Money; 4]; DEPARTMENTS],
+    pub(crate) receipts: [u16; 4],
+    pub(crate) cash_in: Money,
+    pub(crate) cash_out: Money,
+    pub(crate) cancelled: [Money; 4],
 }
 
 #[derive(Clone, Debug, Default)]
-pub(in crate::sim) struct Memory {
-    pub(in crate::sim) documents: Vec<StoredDocument>,
-    pub(in crate::sim) shift: u16,
-    pub(in crate::sim) totals: ShiftTotals,
-    pub(in crate::sim) cash: Money,
-    pub(in crate::sim) sold_ever: Money,
+pub(crate) struct Memory {
+    pub(crate) documents: Vec<StoredDocument>,
+    pub(crate) shift: u16,
+    pub(crate) totals: ShiftTotals,
+    pub(crate) cash: Money,
+    pub(crate) sold_ever: Money,
     /// Running numbers, never cleared: receipts by operation, and all documents that a roll shows.
-    pub(in crate::sim) receipts: [u16; 4],
-    pub(in crate::sim) running: u16,
+    pub(crate) receipts: [u16; 4],
+    pub(crate) running: u16,
 }
 
 impl Memory {
-    pub(in crate::sim) fn is_shift_open(&self) -> bool {
+    pub(crate) fn is_shift_open(&self) -> bool {
         self.totals.opened_at.is_some()
     }
 
-    pub(in crate::sim) fn last_number(&self) -> u32 {
+    pub(crate) fn last_number(&self) -> u32 {
         self.documents.last().map_or(0, |document| document.number)
     }
 
-    pub(in crate::sim) fn find(&self, number: u32) -> Option<&StoredDocument> {
+    pub(crate) fn find(&self, number: u32) -> Option<&StoredDocument> {
         self.documents.get(usize::try_from(number).ok()?.checked_sub(1)?)
     }
 
-    pub(in crate::sim) fn apply(&mut self, event: Event) {
+    pub(crate) fn apply(&mut self, event: Event) {
         match event {
             Event::Stored(document) => self.store(*document),
             Event::CashIn(amount) => {

@@ -8,10 +8,10 @@
 use domain::money::Money;
 use serde_json::{Value, json};
 
-use super::register::CashRegister;
-pub use super::register::EmulatorSettings;
-use super::register::handle::{RegistrarHandle, Speech};
-pub use super::register::memory::{Operation, StoredDocument, StoredKind, StoredLine};
+use crate::sim::register::CashRegister;
+pub use crate::sim::register::EmulatorSettings;
+use crate::sim::register::handle::{RegistrarHandle, Speech};
+pub use crate::sim::register::memory::{Operation, StoredDocument, StoredKind, StoredLine};
 use line::Line;
 use registrar::{Registrar, Roll};
 

@@ -8,14 +8,14 @@
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::Instant;
 
-use super::fault::Fault;
-use super::listen::Emulated;
-pub use super::register::EmulatorSettings;
-use super::register::handle::RegistrarHandle;
-pub use super::register::memory::{Operation, StoredDocument, StoredKind};
 use crate::fiscal::atol::BODY_BYTES_MAX;
 use crate::http::{self, Read};
 use crate::port::BytePort;
+use crate::sim::fault::Fault;
+use crate::sim::listen::Emulated;
+pub use crate::sim::register::EmulatorSettings;
+use crate::sim::register::handle::RegistrarHandle;
+pub use crate::sim::register::memory::{Operation, StoredDocument, StoredKind};
 pub use server::Server;
 
 mod server;

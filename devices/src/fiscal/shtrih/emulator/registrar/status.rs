@@ -126,7 +126,7 @@ impl Registrar {
     }
 
     /// A register by its number; nothing for a number that the device does not have.
-    pub(in crate::sim::shtrih) fn money_register(&self, number: u64) -> Option<Money> {
+    pub(crate) fn money_register(&self, number: u64) -> Option<Money> {
         let totals = &self.register.memory.totals;
         // Registers of one family go by four: sale, buy, sale return, buy return.
         let place = |first: u64| {
@@ -158,7 +158,7 @@ impl Registrar {
         })
     }
 
-    pub(in crate::sim::shtrih) fn counter(&self, number: u8) -> u16 {
+    pub(crate) fn counter(&self, number: u8) -> u16 {
         match number {
             0x90..=0x93 => self.register.memory.totals.receipts[usize::from(number - 0x90)],
             0x94..=0x97 => self.register.memory.receipts[usize::from(number - 0x94)],

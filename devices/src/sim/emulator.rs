@@ -1,0 +1,47 @@
+//! Any simulated device as a trait object, so that the `emulator` program can pick one from a list of protocols.
+
+use std::io;
+use std::net::SocketAddr;
+use std::path::Path;
+
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+
+use super::control::{self, Controlled};
+use super::listen::{Emulated, Listening, listen_pty, listen_tcp};
+
+/// The bound address of a control port, and the future that serves it until it fails.
+pub type ControlPort = (SocketAddr, BoxFuture<'static, io::Error>);
+
+/// The dyn-compatible form of [`Emulated`] and [`Controlled`]. Every device that has both implements it.
+pub trait Emulator: Send + Sync {
+    /// `None` if the device does not use datagrams.
+    fn udp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Option<Listening>>>;
+    fn tcp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Listening>>;
+    fn pty(&self, link: &Path) -> io::Result<Listening>;
+    fn control(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<ControlPort>>;
+    /// Set a fault given as text, such as `slow 5s`.
+    fn inject(&self, fault: &str) -> Result<(), String>;
+}
+
+impl<D: Emulated + Controlled> Emulator for D {
+    fn udp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Option<Listening>>> {
+        self.listen_datagrams(address).boxed()
+    }
+
+    fn tcp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Listening>> {
+        listen_tcp(self, address).boxed()
+    }
+
+    fn pty(&self, link: &Path) -> io::Result<Listening> {
+        listen_pty(self, Some(link))
+    }
+
+    fn control(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<ControlPort>> {
+        async move { control::listen(self.clone(), address).await.map(|(bound, work)| (bound, work.boxed())) }.boxed()
+    }
+
+    fn inject(&self, fault: &str) -> Result<(), String> {
+        self.obey("fault", fault).ok_or("this device has no faults")?.map(drop)
+    }
+}
