@@ -1,12 +1,14 @@
 //! The schema of every node's database, on SQLite and PostgreSQL: the list of migrations for each kind of node, and how
 //! a database is opened.
 //!
-//! One file per step, never changed after a release. Entities are one file per table in [`entity`].
+//! One file per step. Its SQL never changes after a release, nor does its file name, by which databases record it.
+//! Entities are one file per table in [`entity`].
 //! Must never: hold a trigger, a database's own sequence, or a rule of the shop.
 
 pub mod backup;
 pub mod copies;
 pub mod database;
+mod ddl;
 pub mod entity;
 pub mod lease;
 pub mod m20261125_backoffice;

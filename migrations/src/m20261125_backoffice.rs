@@ -7,17 +7,13 @@ use sea_orm_migration::schema::{
     big_integer, big_integer_null, blob, blob_null, boolean, date, string, string_null, uuid,
 };
 
+use crate::ddl::{key, table};
+
 /// The columns that every sum of sales has.
 const SUMS: [&str; 3] = ["receipts", "sales", "returns"];
 
-#[derive(Debug)]
+#[derive(Debug, DeriveMigrationName)]
 pub struct Migration;
-
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261125_backoffice"
-    }
-}
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
@@ -41,18 +37,6 @@ impl MigrationTrait for Migration {
         }
         Ok(())
     }
-}
-
-fn table(name: &'static str) -> TableCreateStatement {
-    Table::create().table(name).to_owned()
-}
-
-fn key(columns: &[&'static str]) -> IndexCreateStatement {
-    let mut index = Index::create();
-    for column in columns {
-        index.col(*column);
-    }
-    index
 }
 
 fn receipt() -> TableCreateStatement {

@@ -3,14 +3,10 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::execute;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261125_catalogue"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 const TABLES: [&str; 7] = [
     // `id` is the till's own number of an item; `body` is its row of the dataset as it came.
@@ -31,9 +27,6 @@ const TABLES: [&str; 7] = [
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        for table in TABLES {
-            manager.get_connection().execute_unprepared(table).await?;
-        }
-        Ok(())
+        execute(manager, &TABLES).await
     }
 }

@@ -1,193 +1,136 @@
 //! Tables of the link: the outbox, what was received, datasets, and who may link. The rules are in `actors/link`.
 
 use sea_orm_migration::prelude::*;
-
-use crate::entity::{
-    dataset_head, dataset_row, inbox_cursor, link_peer, node_identity, origin_head, out_head, outbox, parked,
+use sea_orm_migration::schema::{
+    big_integer, big_integer_null, blob, boolean, integer, string, string_null, text, uuid,
 };
 
-#[derive(Debug)]
+use crate::ddl::{key, table};
+
+#[derive(Debug, DeriveMigrationName)]
 pub struct Migration;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261125_link"
-    }
+fn node_identity() -> TableCreateStatement {
+    table("node_identity")
+        .col(integer("id").primary_key())
+        .col(big_integer("incarnation"))
+        .col(big_integer("created_ms"))
+        .to_owned()
 }
 
-fn column(name: impl IntoIden) -> ColumnDef {
-    let mut column = ColumnDef::new(name);
-    column.not_null();
-    column
+fn out_head() -> TableCreateStatement {
+    table("out_head")
+        .col(integer("channel").primary_key())
+        .col(big_integer("seq"))
+        .col(blob("chain"))
+        .col(big_integer("acked_seq"))
+        .col(blob("acked_chain"))
+        .col(string_null("store"))
+        .col(big_integer_null("till"))
+        .to_owned()
 }
 
-fn key(table: &mut TableCreateStatement, columns: impl IntoIterator<Item = DynIden>) {
-    let mut index = Index::create();
-    for column in columns {
-        index.col(column);
-    }
-    table.primary_key(&mut index);
+fn outbox() -> TableCreateStatement {
+    table("outbox")
+        .col(integer("channel"))
+        .col(big_integer("seq"))
+        .col(uuid("id"))
+        .col(big_integer("type_id"))
+        .col(integer("schema"))
+        .col(string("store"))
+        .col(big_integer("till"))
+        .col(big_integer("sequence"))
+        .col(blob("origin_chain"))
+        .col(big_integer("created_ms"))
+        .col(blob("body"))
+        .col(blob("chain"))
+        .primary_key(&mut key(&["channel", "seq"]))
+        .to_owned()
 }
 
-fn node_identity_table() -> TableCreateStatement {
-    use node_identity::Column;
-    let mut table = Table::create();
-    table
-        .table(node_identity::Entity)
-        .col(column(Column::Id).integer().primary_key())
-        .col(column(Column::Incarnation).big_integer())
-        .col(column(Column::CreatedMs).big_integer());
-    table
+fn inbox_cursor() -> TableCreateStatement {
+    table("inbox_cursor")
+        .col(string("peer"))
+        .col(integer("channel"))
+        .col(big_integer("applied_seq"))
+        .col(blob("chain"))
+        .col(big_integer("updated_ms"))
+        .primary_key(&mut key(&["peer", "channel"]))
+        .to_owned()
 }
 
-fn out_head_table() -> TableCreateStatement {
-    use out_head::Column;
-    let mut table = Table::create();
-    table
-        .table(out_head::Entity)
-        .col(column(Column::Channel).integer().primary_key())
-        .col(column(Column::Seq).big_integer())
-        .col(column(Column::Chain).blob())
-        .col(column(Column::AckedSeq).big_integer())
-        .col(column(Column::AckedChain).blob())
-        .col(ColumnDef::new(Column::Store).string().null())
-        .col(ColumnDef::new(Column::Till).big_integer().null());
-    table
+fn origin_head() -> TableCreateStatement {
+    table("origin_head")
+        .col(string("store"))
+        .col(big_integer("till"))
+        .col(big_integer("sequence"))
+        .col(blob("chain"))
+        .primary_key(&mut key(&["store", "till"]))
+        .to_owned()
 }
 
-fn outbox_table() -> TableCreateStatement {
-    use outbox::Column;
-    let mut table = Table::create();
-    table
-        .table(outbox::Entity)
-        .col(column(Column::Channel).integer())
-        .col(column(Column::Seq).big_integer())
-        .col(column(Column::Id).uuid())
-        .col(column(Column::TypeId).big_integer())
-        .col(column(Column::Schema).integer())
-        .col(column(Column::Store).string())
-        .col(column(Column::Till).big_integer())
-        .col(column(Column::Sequence).big_integer())
-        .col(column(Column::OriginChain).blob())
-        .col(column(Column::CreatedMs).big_integer())
-        .col(column(Column::Body).blob())
-        .col(column(Column::Chain).blob());
-    key(&mut table, [Column::Channel.into_iden(), Column::Seq.into_iden()]);
-    table
+fn parked() -> TableCreateStatement {
+    table("parked")
+        .col(string("store"))
+        .col(big_integer("till"))
+        .col(big_integer("sequence"))
+        .col(uuid("id"))
+        .col(big_integer("type_id"))
+        .col(integer("schema"))
+        .col(blob("origin_chain"))
+        .col(big_integer("created_ms"))
+        .col(blob("body"))
+        .col(string("peer"))
+        .col(string("peer_role"))
+        .col(text("reason"))
+        .col(big_integer("parked_ms"))
+        .col(integer("tries"))
+        .primary_key(&mut key(&["store", "till", "sequence"]))
+        .to_owned()
 }
 
-fn inbox_cursor_table() -> TableCreateStatement {
-    use inbox_cursor::Column;
-    let mut table = Table::create();
-    table
-        .table(inbox_cursor::Entity)
-        .col(column(Column::Peer).string())
-        .col(column(Column::Channel).integer())
-        .col(column(Column::AppliedSeq).big_integer())
-        .col(column(Column::Chain).blob())
-        .col(column(Column::UpdatedMs).big_integer());
-    key(&mut table, [Column::Peer.into_iden(), Column::Channel.into_iden()]);
-    table
+fn dataset_head() -> TableCreateStatement {
+    table("dataset_head").col(string("dataset").primary_key()).col(big_integer("version")).to_owned()
 }
 
-fn origin_head_table() -> TableCreateStatement {
-    use origin_head::Column;
-    let mut table = Table::create();
-    table
-        .table(origin_head::Entity)
-        .col(column(Column::Store).string())
-        .col(column(Column::Till).big_integer())
-        .col(column(Column::Sequence).big_integer())
-        .col(column(Column::Chain).blob());
-    key(&mut table, [Column::Store.into_iden(), Column::Till.into_iden()]);
-    table
+fn dataset_row() -> TableCreateStatement {
+    table("dataset_row")
+        .col(string("dataset"))
+        .col(string("key"))
+        .col(big_integer("version"))
+        .col(boolean("deleted"))
+        .col(blob("body"))
+        .primary_key(&mut key(&["dataset", "key"]))
+        .to_owned()
 }
 
-fn parked_table() -> TableCreateStatement {
-    use parked::Column;
-    let mut table = Table::create();
-    table
-        .table(parked::Entity)
-        .col(column(Column::Store).string())
-        .col(column(Column::Till).big_integer())
-        .col(column(Column::Sequence).big_integer())
-        .col(column(Column::Id).uuid())
-        .col(column(Column::TypeId).big_integer())
-        .col(column(Column::Schema).integer())
-        .col(column(Column::OriginChain).blob())
-        .col(column(Column::CreatedMs).big_integer())
-        .col(column(Column::Body).blob())
-        .col(column(Column::Peer).string())
-        .col(column(Column::PeerRole).string())
-        .col(column(Column::Reason).text())
-        .col(column(Column::ParkedMs).big_integer())
-        .col(column(Column::Tries).integer());
-    key(&mut table, [Column::Store.into_iden(), Column::Till.into_iden(), Column::Sequence.into_iden()]);
-    table
-}
-
-fn dataset_head_table() -> TableCreateStatement {
-    use dataset_head::Column;
-    let mut table = Table::create();
-    table
-        .table(dataset_head::Entity)
-        .col(column(Column::Dataset).string().primary_key())
-        .col(column(Column::Version).big_integer());
-    table
-}
-
-fn dataset_row_table() -> TableCreateStatement {
-    use dataset_row::Column;
-    let mut table = Table::create();
-    table
-        .table(dataset_row::Entity)
-        .col(column(Column::Dataset).string())
-        .col(column(Column::Key).string())
-        .col(column(Column::Version).big_integer())
-        .col(column(Column::Deleted).boolean())
-        .col(column(Column::Body).blob());
-    key(&mut table, [Column::Dataset.into_iden(), Column::Key.into_iden()]);
-    table
-}
-
-fn link_peer_table() -> TableCreateStatement {
-    use link_peer::Column;
-    let mut table = Table::create();
-    table
-        .table(link_peer::Entity)
-        .col(column(Column::Name).string().primary_key())
-        .col(column(Column::Role).string())
-        .col(column(Column::TokenSha256).blob())
-        .col(column(Column::Revoked).boolean())
-        .col(column(Column::CreatedMs).big_integer());
-    table
+fn link_peer() -> TableCreateStatement {
+    table("link_peer")
+        .col(string("name").primary_key())
+        .col(string("role"))
+        .col(blob("token_sha256"))
+        .col(boolean("revoked"))
+        .col(big_integer("created_ms"))
+        .to_owned()
 }
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
         for table in [
-            node_identity_table(),
-            out_head_table(),
-            outbox_table(),
-            inbox_cursor_table(),
-            origin_head_table(),
-            parked_table(),
-            dataset_head_table(),
-            dataset_row_table(),
-            link_peer_table(),
+            node_identity(),
+            out_head(),
+            outbox(),
+            inbox_cursor(),
+            origin_head(),
+            parked(),
+            dataset_head(),
+            dataset_row(),
+            link_peer(),
         ] {
             manager.create_table(table).await?;
         }
-        manager
-            .create_index(
-                Index::create()
-                    .name("dataset_row_version")
-                    .table(dataset_row::Entity)
-                    .col(dataset_row::Column::Dataset)
-                    .col(dataset_row::Column::Version)
-                    .to_owned(),
-            )
-            .await
+        let by_version = key(&["dataset", "version"]).name("dataset_row_version").table("dataset_row").to_owned();
+        manager.create_index(by_version).await
     }
 }

@@ -3,41 +3,29 @@
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{big_integer, blob, boolean, string};
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::table;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261125_people"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        manager
-            .create_table(
-                Table::create()
-                    .table("user_account")
-                    .col(string("name").primary_key())
-                    .col(string("role"))
-                    .col(string("password_hash"))
-                    .col(boolean("enabled"))
-                    .to_owned(),
-            )
-            .await?;
-        manager
-            .create_table(
-                Table::create()
-                    .table("session")
-                    // The SHA-256 of the cookie: somebody who reads the database cannot sign in with it.
-                    .col(blob("token_hash").primary_key())
-                    .col(string("user_name"))
-                    .col(big_integer("created_ms"))
-                    .col(big_integer("expires_ms"))
-                    .to_owned(),
-            )
-            .await?;
+        let users = table("user_account")
+            .col(string("name").primary_key())
+            .col(string("role"))
+            .col(string("password_hash"))
+            .col(boolean("enabled"))
+            .to_owned();
+        manager.create_table(users).await?;
+        let sessions = table("session")
+            // The SHA-256 of the cookie: somebody who reads the database cannot sign in with it.
+            .col(blob("token_hash").primary_key())
+            .col(string("user_name"))
+            .col(big_integer("created_ms"))
+            .col(big_integer("expires_ms"))
+            .to_owned();
+        manager.create_table(sessions).await?;
         manager.create_index(Index::create().name("session_user").table("session").col("user_name").to_owned()).await
     }
 }

@@ -2,14 +2,10 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::execute;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261125_till"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 const TABLES: [&str; 4] = [
     "CREATE TABLE journal (
@@ -46,14 +42,6 @@ const TABLES: [&str; 4] = [
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        let connection = manager.get_connection();
-        let bytes = match manager.get_database_backend() {
-            sea_orm::DbBackend::Postgres => "BYTEA",
-            _ => "BLOB",
-        };
-        for table in TABLES {
-            connection.execute_unprepared(&table.replace("{BYTES}", bytes)).await?;
-        }
-        Ok(())
+        execute(manager, &TABLES).await
     }
 }

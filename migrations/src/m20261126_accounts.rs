@@ -4,14 +4,8 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug)]
+#[derive(Debug, DeriveMigrationName)]
 pub struct Migration;
-
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261126_accounts"
-    }
-}
 
 /// Numbers before bytes: SQLite then answers questions about numbers without reading a block.
 const TABLES: [&str; 5] = [

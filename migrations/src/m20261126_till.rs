@@ -2,14 +2,10 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::execute;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261126_till"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 const STEPS: [&str; 6] = [
     "ALTER TABLE receipt ADD COLUMN fiscal_device TEXT",
@@ -34,14 +30,6 @@ const STEPS: [&str; 6] = [
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        let connection = manager.get_connection();
-        let bytes = match manager.get_database_backend() {
-            sea_orm::DbBackend::Postgres => "BYTEA",
-            _ => "BLOB",
-        };
-        for step in STEPS {
-            connection.execute_unprepared(&step.replace("{BYTES}", bytes)).await?;
-        }
-        Ok(())
+        execute(manager, &STEPS).await
     }
 }

@@ -6,14 +6,10 @@ use sea_orm_migration::schema::{
     big_integer, big_integer_null, blob, blob_null, date, string, string_null, uuid, uuid_null,
 };
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::{key, table};
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261126_trade"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
@@ -50,18 +46,6 @@ fn columns() -> Vec<(&'static str, ColumnDef)> {
         ("cash_movement", string("kind").default("loan").to_owned()),
         ("cash_movement", number("offset_s")),
     ]
-}
-
-fn table(name: &'static str) -> TableCreateStatement {
-    Table::create().table(name).to_owned()
-}
-
-fn key(columns: &[&'static str]) -> IndexCreateStatement {
-    let mut index = Index::create();
-    for column in columns {
-        index.col(*column);
-    }
-    index
 }
 
 fn parked_receipt() -> TableCreateStatement {

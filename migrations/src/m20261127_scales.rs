@@ -4,14 +4,10 @@
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{big_integer, big_integer_null, boolean, string};
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::table;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261127_scales"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
@@ -24,8 +20,7 @@ impl MigrationTrait for Migration {
 }
 
 fn scale() -> TableCreateStatement {
-    Table::create()
-        .table("scale")
+    table("scale")
         .col(string("name").primary_key())
         .col(string("device"))
         .col(boolean("begun"))
@@ -36,8 +31,7 @@ fn scale() -> TableCreateStatement {
 }
 
 fn scale_article() -> TableCreateStatement {
-    Table::create()
-        .table("scale_article")
+    table("scale_article")
         .col(string("scale"))
         .col(big_integer("plu"))
         .col(big_integer_null("digest"))
@@ -46,18 +40,9 @@ fn scale_article() -> TableCreateStatement {
 }
 
 fn shelf_label() -> TableCreateStatement {
-    Table::create()
-        .table("shelf_label")
-        .col(string("item").primary_key())
-        .col(big_integer("version"))
-        .col(boolean("hung"))
-        .to_owned()
+    table("shelf_label").col(string("item").primary_key()).col(big_integer("version")).col(boolean("hung")).to_owned()
 }
 
 fn shelf_label_head() -> TableCreateStatement {
-    Table::create()
-        .table("shelf_label_head")
-        .col(string("dataset").primary_key())
-        .col(big_integer("version"))
-        .to_owned()
+    table("shelf_label_head").col(string("dataset").primary_key()).col(big_integer("version")).to_owned()
 }

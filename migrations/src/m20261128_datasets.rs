@@ -2,14 +2,10 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::execute;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261128_datasets"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 const CHANGES: [&str; 4] = [
     // Existing rows have none, and get theirs when they are compared.
@@ -22,9 +18,6 @@ const CHANGES: [&str; 4] = [
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        for change in CHANGES {
-            manager.get_connection().execute_unprepared(change).await?;
-        }
-        Ok(())
+        execute(manager, &CHANGES).await
     }
 }

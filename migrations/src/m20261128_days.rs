@@ -3,14 +3,10 @@
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{big_integer, boolean, date, string};
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::table;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261128_days"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
@@ -21,8 +17,7 @@ impl MigrationTrait for Migration {
 }
 
 fn closed_day() -> TableCreateStatement {
-    Table::create()
-        .table("closed_day")
+    table("closed_day")
         .col(string("store"))
         .col(date("day"))
         .col(big_integer("closed_ms"))
@@ -32,8 +27,7 @@ fn closed_day() -> TableCreateStatement {
 }
 
 fn closed_day_till() -> TableCreateStatement {
-    Table::create()
-        .table("closed_day_till")
+    table("closed_day_till")
         .col(string("store"))
         .col(date("day"))
         .col(big_integer("till"))

@@ -3,14 +3,10 @@
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{big_integer, big_integer_null, blob, string, string_null, text};
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::{key, table};
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261128_identity"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
@@ -18,18 +14,13 @@ impl MigrationTrait for Migration {
         manager.create_table(node_key()).await?;
         manager.create_table(enrolment()).await?;
         manager.create_table(link_refusal()).await?;
-        for (name, table, column) in
-            [("node_key_name", "node_key", "name"), ("node_key_revoked", "node_key", "revoked_ms")]
-        {
-            manager.create_index(Index::create().name(name).table(table).col(column).to_owned()).await?;
-        }
-        Ok(())
+        manager.create_index(key(&["name"]).name("node_key_name").table("node_key").to_owned()).await?;
+        manager.create_index(key(&["revoked_ms"]).name("node_key_revoked").table("node_key").to_owned()).await
     }
 }
 
 fn node_key() -> TableCreateStatement {
-    Table::create()
-        .table("node_key")
+    table("node_key")
         .col(string("key").primary_key())
         .col(string("name"))
         .col(string("role"))
@@ -40,8 +31,7 @@ fn node_key() -> TableCreateStatement {
 }
 
 fn enrolment() -> TableCreateStatement {
-    Table::create()
-        .table("enrolment")
+    table("enrolment")
         .col(string("id").primary_key())
         .col(string("name"))
         .col(string("role"))
@@ -52,8 +42,7 @@ fn enrolment() -> TableCreateStatement {
 }
 
 fn link_refusal() -> TableCreateStatement {
-    Table::create()
-        .table("link_refusal")
+    table("link_refusal")
         .col(big_integer("minute_ms"))
         .col(string("peer"))
         .col(string("reason"))

@@ -5,66 +5,48 @@
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{big_integer, big_integer_null, binary, boolean, integer, string};
 
-use crate::entity::{document_block, node_identity, peer_incarnation, recovery};
+use crate::ddl::{key, table};
 
-#[derive(Debug)]
+#[derive(Debug, DeriveMigrationName)]
 pub struct Migration;
-
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261128_recovery"
-    }
-}
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
         // A database that exists already has sent and received: it counts as compared.
-        let compared = ColumnDef::from(boolean(node_identity::Column::Compared).default(true));
-        let altered = Table::alter().table(node_identity::Entity).add_column(compared).to_owned();
+        let compared = ColumnDef::from(boolean("compared").default(true));
+        let altered = Table::alter().table("node_identity").add_column(compared).to_owned();
         manager.alter_table(altered).await?;
 
-        let mut blocks = Table::create().table(document_block::Entity).to_owned();
-        blocks
-            .col(string(document_block::Column::Peer))
-            .col(integer(document_block::Column::Channel))
-            .col(big_integer(document_block::Column::SeqTo))
-            .col(big_integer(document_block::Column::SeqFrom))
-            .col(big_integer(document_block::Column::KeptMs))
-            .col(integer(document_block::Column::RawBytes))
-            .col(binary(document_block::Column::Body));
-        let by_place = [document_block::Column::Peer, document_block::Column::Channel, document_block::Column::SeqTo];
-        manager.create_table(keyed(blocks, by_place)).await?;
-        let by_age = Index::create()
-            .name("document_block_kept")
-            .table(document_block::Entity)
-            .col(document_block::Column::KeptMs)
+        let blocks = table("document_block")
+            .col(string("peer"))
+            .col(integer("channel"))
+            .col(big_integer("seq_to"))
+            .col(big_integer("seq_from"))
+            .col(big_integer("kept_ms"))
+            .col(integer("raw_bytes"))
+            .col(binary("body"))
+            .primary_key(&mut key(&["peer", "channel", "seq_to"]))
             .to_owned();
-        manager.create_index(by_age).await?;
+        manager.create_table(blocks).await?;
+        manager.create_index(key(&["kept_ms"]).name("document_block_kept").table("document_block").to_owned()).await?;
 
-        let mut incarnations = Table::create().table(peer_incarnation::Entity).to_owned();
-        incarnations
-            .col(string(peer_incarnation::Column::Peer))
-            .col(big_integer(peer_incarnation::Column::Incarnation))
-            .col(big_integer(peer_incarnation::Column::SinceMs))
-            .col(big_integer_null(peer_incarnation::Column::ReplacedMs));
-        let by_peer = [peer_incarnation::Column::Peer, peer_incarnation::Column::Incarnation];
-        manager.create_table(keyed(incarnations, by_peer)).await?;
+        let incarnations = table("peer_incarnation")
+            .col(string("peer"))
+            .col(big_integer("incarnation"))
+            .col(big_integer("since_ms"))
+            .col(big_integer_null("replaced_ms"))
+            .primary_key(&mut key(&["peer", "incarnation"]))
+            .to_owned();
+        manager.create_table(incarnations).await?;
 
-        let mut recoveries = Table::create().table(recovery::Entity).to_owned();
-        recoveries
-            .col(integer(recovery::Column::Channel))
-            .col(big_integer(recovery::Column::Seq))
-            .col(binary(recovery::Column::Chain))
-            .col(big_integer(recovery::Column::Documents));
-        manager.create_table(keyed(recoveries, [recovery::Column::Channel])).await
+        let recoveries = table("recovery")
+            .col(integer("channel"))
+            .col(big_integer("seq"))
+            .col(binary("chain"))
+            .col(big_integer("documents"))
+            .primary_key(&mut key(&["channel"]))
+            .to_owned();
+        manager.create_table(recoveries).await
     }
-}
-
-fn keyed(mut table: TableCreateStatement, columns: impl IntoIterator<Item = impl IntoIden>) -> TableCreateStatement {
-    let mut key = Index::create();
-    for column in columns {
-        key.col(column);
-    }
-    table.primary_key(&mut key).to_owned()
 }

@@ -5,14 +5,8 @@ use sea_orm_migration::sea_orm::DbBackend;
 
 use crate::months;
 
-#[derive(Debug)]
+#[derive(Debug, DeriveMigrationName)]
 pub struct Migration;
-
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261129_months"
-    }
-}
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {

@@ -2,14 +2,8 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug)]
+#[derive(Debug, DeriveMigrationName)]
 pub struct Migration;
-
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261220_due"
-    }
-}
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
