@@ -8,8 +8,6 @@
 //!
 //! To add a protocol: write its driver and, beside it, its emulator, and add it to [`all`].
 
-use std::fmt;
-
 use chrono::NaiveDateTime;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -199,6 +197,8 @@ impl Default for LabelScaleSetup {
 }
 
 /// A protocol that the scales server can be set to.
+#[derive(derive_more::Debug)]
+#[debug("LabelScaleProtocol({name:?})")]
 pub struct LabelScaleProtocol {
     /// The word in the settings.
     pub name: &'static str,
@@ -208,12 +208,6 @@ pub struct LabelScaleProtocol {
     pub driver: fn(Connector, LabelScaleSetup) -> Box<dyn LabelScale>,
     /// The memory of a simulated scale that speaks it.
     pub(crate) emulator: fn() -> Box<dyn Simulated>,
-}
-
-impl fmt::Debug for LabelScaleProtocol {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("LabelScaleProtocol").field(&self.name).finish()
-    }
 }
 
 /// Every supported label scale protocol.

@@ -3,7 +3,6 @@
 //! Within a machine a token is enough; over a network a node proves its key at the [`Gate`].
 
 use std::collections::HashMap;
-use std::fmt;
 use std::sync::Arc;
 
 use chrono::Utc;
@@ -48,17 +47,12 @@ impl Admit for KeysAndTokens {
 }
 
 /// A store that may link, as the settings name it.
-#[derive(Clone, Deserialize)]
+#[derive(Clone, Deserialize, derive_more::Debug)]
 #[serde(deny_unknown_fields)]
 pub struct StoreToken {
     pub store: StoreId,
+    #[debug(skip)]
     pub token: String,
-}
-
-impl fmt::Debug for StoreToken {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("StoreToken").field("store", &self.store).finish_non_exhaustive()
-    }
 }
 
 /// Only hashes are kept and compared, so neither a copy of the table nor the time of a comparison gives a token away.

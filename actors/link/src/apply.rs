@@ -1,14 +1,12 @@
 //! What a node does with the documents it receives.
 
-use crate::document::{Origin, Received};
-use std::fmt;
-
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::future::BoxFuture;
 use migrations::entity::origin_head;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryOrder};
 
 use crate::chain::{Chain, Place};
+use crate::document::{Origin, Received};
 
 /// A node at the other end of a link.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -20,6 +18,8 @@ pub struct Peer {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[derive(strum::Display, strum::EnumString, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum PeerRole {
     Till,
     Store,
@@ -28,21 +28,11 @@ pub enum PeerRole {
 
 impl PeerRole {
     pub fn as_str(self) -> &'static str {
-        match self {
-            PeerRole::Till => "till",
-            PeerRole::Store => "store",
-            PeerRole::Hq => "hq",
-        }
+        self.into()
     }
 
     pub fn from_word(word: &str) -> Option<PeerRole> {
-        [PeerRole::Till, PeerRole::Store, PeerRole::Hq].into_iter().find(|role| role.as_str() == word)
-    }
-}
-
-impl fmt::Display for PeerRole {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.as_str())
+        word.parse().ok()
     }
 }
 

@@ -40,7 +40,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 const LOOK_BACK_MS: i64 = 600_000;
 
 /// Cheap to clone, usable on every thread.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Gate({:?}, {:?})", _0.me, _0.authority)]
 pub struct Gate(Arc<Inner>);
 
 struct Inner {
@@ -69,6 +70,8 @@ pub(crate) enum Judged {
 }
 
 /// The place of a linked node. Dropping it gives it up.
+#[derive(derive_more::Debug)]
+#[debug("Seat({peer:?})")]
 pub(crate) struct Seat {
     gate: Gate,
     number: u64,
@@ -230,18 +233,6 @@ impl Seat {
 impl Drop for Seat {
     fn drop(&mut self) {
         self.gate.live().remove(&self.number);
-    }
-}
-
-impl std::fmt::Debug for Seat {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Seat").field("peer", &self.peer).finish_non_exhaustive()
-    }
-}
-
-impl std::fmt::Debug for Gate {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Gate").field("me", &self.0.me).field("authority", &self.0.authority).finish_non_exhaustive()
     }
 }
 

@@ -46,12 +46,14 @@ const ASKS_MAX: usize = 16;
 const BELIEVED_AFTER: Duration = Duration::from_secs(3);
 
 /// What an uplink is built from.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
 pub struct UplinkSettings {
     /// This node, as the node above knows it.
     pub me: Peer,
+    #[debug(skip)]
     pub token: String,
     /// The key and the certificate of a node that was enrolled: used instead of the token.
+    #[debug(skip)]
     pub credentials: Option<Arc<Credentials>>,
     /// The datasets to ask for, in this order.
     pub datasets: &'static [&'static str],
@@ -87,13 +89,6 @@ impl UplinkSettings {
     pub fn reconnect(mut self, min: Duration, max: Duration) -> UplinkSettings {
         (self.reconnect_min, self.reconnect_max) = (min, max);
         self
-    }
-}
-
-impl std::fmt::Debug for UplinkSettings {
-    /// Without the token.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("UplinkSettings").field("me", &self.me).field("datasets", &self.datasets).finish_non_exhaustive()
     }
 }
 

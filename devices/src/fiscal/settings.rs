@@ -1,11 +1,11 @@
 //! What a fiscal device must be told because it cannot be asked: the tax system of the firm, and who may use its web
 //! server.
 
-use std::fmt;
-use std::str::FromStr;
+use strum::VariantNames;
 
 /// How the firm that sells is taxed. A registrar refuses a system that is not in its registration.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::EnumString, VariantNames)]
+#[strum(serialize_all = "kebab-case", parse_err_ty = NotTaxSystem, parse_err_fn = not_tax_system)]
 pub enum TaxSystem {
     #[default]
     General,
@@ -28,41 +28,22 @@ impl TaxSystem {
     }
 }
 
-/// Every tax system by its word in the settings.
-const WORDS: [(&str, TaxSystem); 5] = [
-    ("general", TaxSystem::General),
-    ("simplified-income", TaxSystem::SimplifiedIncome),
-    ("simplified-profit", TaxSystem::SimplifiedProfit),
-    ("agricultural", TaxSystem::Agricultural),
-    ("patent", TaxSystem::Patent),
-];
-
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("\"{text}\" is not a tax system: {} is expected", WORDS.map(|(word, _)| word).join(", "))]
+#[error("\"{text}\" is not a tax system: {} is expected", TaxSystem::VARIANTS.join(", "))]
 pub struct NotTaxSystem {
     text: String,
 }
 
-impl FromStr for TaxSystem {
-    type Err = NotTaxSystem;
-    fn from_str(text: &str) -> Result<TaxSystem, NotTaxSystem> {
-        let found = WORDS.into_iter().find(|(word, _)| *word == text);
-        found.map(|(_, system)| system).ok_or_else(|| NotTaxSystem { text: text.to_owned() })
-    }
+fn not_tax_system(text: &str) -> NotTaxSystem {
+    NotTaxSystem { text: text.to_owned() }
 }
 
 /// User and password of a web server.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
 pub struct Login {
     pub user: String,
+    #[debug(skip)]
     pub password: String,
-}
-
-impl fmt::Debug for Login {
-    /// Without the password.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Login").field("user", &self.user).finish_non_exhaustive()
-    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

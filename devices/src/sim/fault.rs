@@ -7,12 +7,15 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
+use strum::{IntoEnumIterator, VariantNames};
+
 /// Nobody waits longer for a device; a longer delay would be a device that is off.
 const SLOW_MAX: Duration = Duration::from_secs(600);
 /// What a bank answers when it gives no better reason.
 const DECLINED_CODE: &str = "05";
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::EnumIter, strum::IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Fault {
     #[default]
     None,
@@ -49,23 +52,6 @@ pub struct NotFault {
     known: String,
 }
 
-/// Every fault by its word; the value of those that have one is read from the text.
-const WORDS: [(&str, Fault); 13] = [
-    ("none", Fault::None),
-    ("offline", Fault::Offline),
-    ("paper_out", Fault::PaperOut),
-    ("slow", Fault::Slow(Duration::ZERO)),
-    ("deaf", Fault::Deaf(Duration::ZERO)),
-    ("no_answer", Fault::NoAnswer),
-    ("no_answer_after_commit", Fault::NoAnswerAfterCommit),
-    ("loses", Fault::Loses(0)),
-    ("garbage", Fault::Garbage),
-    ("refuse", Fault::Refuse(0)),
-    ("memory_full", Fault::MemoryFull),
-    ("overload", Fault::Overload),
-    ("hang", Fault::Hang),
-];
-
 impl Fault {
     /// Read a fault for a device that understands only these words; every device understands `none`.
     pub fn of(text: &str, known: &[&str]) -> Result<Fault, NotFault> {
@@ -77,8 +63,7 @@ impl Fault {
 
     /// Without the code or the time that belongs to it.
     pub fn word(self) -> &'static str {
-        let is_this = |fault: &Fault| std::mem::discriminant(fault) == std::mem::discriminant(&self);
-        WORDS.into_iter().find(|(_, fault)| is_this(fault)).map_or("none", |(word, _)| word)
+        self.into()
     }
 }
 
@@ -96,7 +81,7 @@ impl fmt::Display for Fault {
 impl FromStr for Fault {
     type Err = NotFault;
     fn from_str(text: &str) -> Result<Fault, NotFault> {
-        Fault::of(text, &WORDS.map(|(word, _)| word)[1..])
+        Fault::of(text, &Fault::VARIANTS[1..])
     }
 }
 
@@ -123,7 +108,7 @@ fn read(text: &str) -> Option<Fault> {
         ("declined", value) => ("refuse", value.or(Some(DECLINED_CODE))),
         known => known,
     };
-    let (_, fault) = WORDS.into_iter().find(|(known, _)| *known == word)?;
+    let fault = Fault::iter().find(|fault| fault.word() == word)?;
     Some(match (fault, value) {
         (Fault::Slow(_), time) => Fault::Slow(read_time(time?)?),
         (Fault::Deaf(_), time) => Fault::Deaf(read_time(time?)?),
@@ -160,7 +145,7 @@ mod tests {
             "refuse" => "refuse 3C".to_owned(),
             word => word.to_owned(),
         };
-        for text in WORDS.map(|(word, _)| values(word)) {
+        for text in Fault::iter().map(Fault::word).map(values) {
             assert_eq!(text.parse::<Fault>().expect("a fault").to_string(), text);
         }
         for (text, meant) in [

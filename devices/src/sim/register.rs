@@ -71,7 +71,7 @@ pub(crate) struct Made {
     pub(crate) change: Money,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct CashRegister {
     pub(crate) settings: EmulatorSettings,
     pub(crate) memory: Memory,
@@ -92,18 +92,7 @@ pub struct CashRegister {
 
 impl CashRegister {
     pub(crate) fn new(settings: EmulatorSettings, memory: Memory, is_saved: bool) -> CashRegister {
-        CashRegister {
-            settings,
-            memory,
-            unsaved: is_saved.then(Vec::new),
-            cashier: String::new(),
-            printed: VecDeque::new(),
-            drawer_openings: 0,
-            fault: Fault::None,
-            now: NaiveDateTime::default(),
-            clock_offset: TimeDelta::zero(),
-            stored: false,
-        }
+        CashRegister { settings, memory, unsaved: is_saved.then(Vec::new), ..CashRegister::default() }
     }
 
     /// What the device's clock shows.

@@ -13,7 +13,8 @@ const START: &str = "OS1-";
 const BYTES: usize = 8 + 20 + 16;
 
 /// `OS1-` and 71 letters: which token, its secret, and the fingerprint of the authority.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
+#[debug("Token({})", self.id_text())]
 pub struct Token {
     id: [u8; 8],
     secret: [u8; 20],
@@ -50,13 +51,6 @@ impl fmt::Display for Token {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let bytes = [self.id.as_slice(), &self.secret, &self.authority].concat();
         write!(f, "{START}{}", BASE32_NOPAD.encode(&bytes))
-    }
-}
-
-impl fmt::Debug for Token {
-    /// Without the secret.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Token({})", self.id_text())
     }
 }
 

@@ -7,7 +7,7 @@ use super::{Incident, Window, fork};
 use crate::chain::Place;
 use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, ENVELOPE_BYTES_MAX, Numbered};
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Receiving {
     peer: String,
     applied: Place,
@@ -38,17 +38,7 @@ pub enum Answer {
 impl Receiving {
     /// Resume at `applied`; the two nodes have been compared.
     pub fn resume(peer: &str, applied: Place, window: Window) -> Receiving {
-        Receiving {
-            peer: peer.to_owned(),
-            applied,
-            taken: applied,
-            waiting: VecDeque::new(),
-            bytes: 0,
-            batch_bytes: 0,
-            window,
-            widest: window,
-            gap_told: false,
-        }
+        Receiving { peer: peer.to_owned(), applied, taken: applied, window, widest: window, ..Receiving::default() }
     }
 
     pub fn applied(&self) -> Place {

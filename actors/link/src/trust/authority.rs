@@ -27,6 +27,8 @@ const WANTED: &str = "the key and the certificate of an authority";
 const OLDER_MAX: usize = 3;
 
 /// A certificate authority with its private key.
+#[derive(derive_more::Debug)]
+#[debug("Authority({})", HEXLOWER.encode(&self.fingerprint()))]
 pub struct Authority {
     key: KeyPair,
     /// Its own certificate, then those of older authorities that are still trusted.
@@ -141,13 +143,6 @@ impl Authority {
 
     fn chain(&self, own: &CertificateDer<'static>) -> Vec<CertificateDer<'static>> {
         std::iter::once(own).chain(&self.bridge).cloned().collect()
-    }
-}
-
-impl std::fmt::Debug for Authority {
-    /// Without its key.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Authority({})", HEXLOWER.encode(&self.fingerprint()))
     }
 }
 

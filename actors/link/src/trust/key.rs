@@ -7,6 +7,8 @@ use ring::signature::{ED25519, UnparsedPublicKey};
 use super::TrustError;
 
 /// A private key. It is written nowhere but to its file.
+#[derive(derive_more::Debug)]
+#[debug("NodeKey({})", self.public())]
 pub struct NodeKey(KeyPair);
 
 impl NodeKey {
@@ -31,13 +33,6 @@ impl NodeKey {
 
     pub fn sign(&self, text: &[u8]) -> Result<Vec<u8>, TrustError> {
         Ok(self.0.sign(text)?)
-    }
-}
-
-impl std::fmt::Debug for NodeKey {
-    /// Without what is secret.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "NodeKey({})", self.public())
     }
 }
 

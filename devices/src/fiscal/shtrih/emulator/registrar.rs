@@ -75,7 +75,7 @@ pub(super) enum Roll {
     Loaded,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Registrar {
     pub(super) register: CashRegister,
     open: Option<OpenReceipt>,
@@ -176,15 +176,7 @@ fn put_money(amount: Money, bytes: usize, out: &mut Vec<u8>) {
 
 impl Registrar {
     pub(super) fn new(register: CashRegister) -> Registrar {
-        Registrar {
-            register,
-            open: None,
-            begun: None,
-            marks: Marks::default(),
-            roll: Roll::Fine,
-            tables: BTreeMap::new(),
-            unconfirmed_date: None,
-        }
+        Registrar { register, ..Registrar::default() }
     }
 
     /// Run one command and append its answer.
