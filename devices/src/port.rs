@@ -134,6 +134,16 @@ pub(crate) async fn send(port: &mut Box<dyn BytePort>, bytes: &[u8]) -> io::Resu
     port.flush().await
 }
 
+/// [`send`] with a timeout. False if there is no port, or if sending failed, which closes the port.
+pub(crate) async fn send_or_close(port: &mut Option<Box<dyn BytePort>>, bytes: &[u8], within: Duration) -> bool {
+    if let Some(open) = port
+        && !matches!(tokio::time::timeout(within, send(open, bytes)).await, Ok(Ok(())))
+    {
+        *port = None;
+    }
+    port.is_some()
+}
+
 /// The two ends of a port in memory.
 pub fn memory() -> (DuplexStream, DuplexStream) {
     tokio::io::duplex(MEMORY_PORT_BYTES)

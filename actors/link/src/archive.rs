@@ -23,9 +23,9 @@ use crate::packing;
 pub(crate) const OWN: &str = "";
 /// The oldest backup that may be restored is four weeks old; the extra week is for noticing the loss.
 pub(crate) const KEPT_FOR: TimeDelta = TimeDelta::days(35);
-const LET_GO_EVERY: Duration = Duration::from_secs(3_600);
+const PRUNE_EVERY: Duration = Duration::from_secs(3_600);
 /// Twice what accumulates between two runs, so that a node that was switched off for a long time catches up.
-const LET_GO_AT_ONCE: TimeDelta = TimeDelta::hours(2);
+const PRUNE_AT_ONCE: TimeDelta = TimeDelta::hours(2);
 
 /// Archive `documents`, which must be consecutive, under `peer`.
 pub(crate) async fn keep<C: ConnectionTrait>(
@@ -92,17 +92,17 @@ pub(crate) enum Whose {
 
 /// Delete what has been kept long enough. Never ends. The first run is after an hour, so that a node that keeps
 /// restarting deletes nothing.
-pub(crate) async fn let_go_of_old(database: Database, whose: Whose) {
+pub(crate) async fn prune_hourly(database: Database, whose: Whose) {
     loop {
-        tokio::time::sleep(LET_GO_EVERY).await;
-        if let Err(error) = let_go(&database, whose, Utc::now()).await {
+        tokio::time::sleep(PRUNE_EVERY).await;
+        if let Err(error) = prune(&database, whose, Utc::now()).await {
             tracing::warn!(%error, "old documents cannot be deleted");
         }
     }
 }
 
 /// A clock that is ahead must not empty the archive, so each run deletes only the oldest hours.
-async fn let_go(database: &Database, whose: Whose, now: DateTime<Utc>) -> Result<u64, DbErr> {
+async fn prune(database: &Database, whose: Whose, now: DateTime<Utc>) -> Result<u64, DbErr> {
     let theirs = match whose {
         Whose::Own => document_block::Column::Peer.eq(OWN),
         Whose::Received => document_block::Column::Peer.ne(OWN),
@@ -116,7 +116,7 @@ async fn let_go(database: &Database, whose: Whose, now: DateTime<Utc>) -> Result
         .await?;
     let Some(oldest_ms) = oldest.flatten() else { return Ok(0) };
     let old_ms = (now - KEPT_FOR).timestamp_millis();
-    let before_ms = old_ms.min(oldest_ms.saturating_add(LET_GO_AT_ONCE.num_milliseconds()));
+    let before_ms = old_ms.min(oldest_ms.saturating_add(PRUNE_AT_ONCE.num_milliseconds()));
     let old = document_block::Entity::delete_many().filter(theirs).filter(document_block::Column::KeptMs.lt(before_ms));
     Ok(old.exec(&database.writer).await?.rows_affected)
 }
@@ -185,7 +185,7 @@ mod tests {
             (at(400, 0), Whose::Received, 2),
             (at(400, 0), Whose::Own, 2),
         ] {
-            assert_eq!(let_go(&database, whose, now).await.unwrap(), expected, "{whose:?} at {now}");
+            assert_eq!(prune(&database, whose, now).await.unwrap(), expected, "{whose:?} at {now}");
         }
     }
 }

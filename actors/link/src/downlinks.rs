@@ -290,7 +290,7 @@ impl Actor for Downlinks {
             // After an upgrade, document types that were too new before may be known.
             scope.me::<RetryParked>().nudge(RetryParked);
         }
-        scope.spawn(archive::let_go_of_old(self.wiring.database.clone(), archive::Whose::Received));
+        scope.spawn(archive::prune_hourly(self.wiring.database.clone(), archive::Whose::Received));
         Ok(())
     }
 

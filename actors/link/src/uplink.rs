@@ -272,7 +272,7 @@ impl Actor for Uplink {
             tokio::time::sleep(BELIEVED_AFTER).await;
             believe(&wiring).await;
         });
-        scope.spawn(archive::let_go_of_old(self.wiring.database.clone(), archive::Whose::Own));
+        scope.spawn(archive::prune_hourly(self.wiring.database.clone(), archive::Whose::Own));
         Ok(())
     }
 

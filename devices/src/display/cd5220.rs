@@ -6,7 +6,6 @@
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use tokio::time::timeout;
 
 use super::{COLUMNS, CustomerDisplay, DisplayError};
 use crate::port::{self, BytePort, Connector};
@@ -37,10 +36,9 @@ impl Cd5220 {
     async fn send(&mut self, bytes: &[u8]) -> Result<(), DisplayError> {
         for _ in 0..TRIES_MAX {
             self.open().await?;
-            if self.write(bytes).await {
+            if port::send_or_close(&mut self.port, bytes, WRITE_TIMEOUT).await {
                 return Ok(());
             }
-            self.port = None;
         }
         Err(DisplayError { reason: "it does not accept data".into() })
     }
@@ -53,15 +51,8 @@ impl Cd5220 {
         let port = (self.connector)().await.map_err(|error| DisplayError { reason: error.to_string() })?;
         self.port = Some(port);
         tracing::info!("the port of the customer display is open");
-        if !self.write(INITIALISE).await {
-            self.port = None;
-        }
+        port::send_or_close(&mut self.port, INITIALISE, WRITE_TIMEOUT).await;
         Ok(())
-    }
-
-    async fn write(&mut self, bytes: &[u8]) -> bool {
-        let Some(port) = &mut self.port else { return false };
-        matches!(timeout(WRITE_TIMEOUT, port::send(port, bytes)).await, Ok(Ok(())))
     }
 }
 

@@ -230,7 +230,7 @@ impl Atol {
             self.doubtful = None;
         }
         match outcome {
-            Ok(finished) if finished.results.iter().any(|result| is_unclear(result.status)) => {
+            Ok(finished) if finished.results.iter().any(|result| result.status == Status::Unknown) => {
                 Err(FiscalError::NoAnswer { command: request.name })
             }
             Ok(finished) => Ok(finished),
@@ -327,11 +327,6 @@ impl Atol {
 
 fn is_going_on(status: Status) -> bool {
     matches!(status, Status::Wait | Status::InProgress | Status::Blocked)
-}
-
-/// The task is finished, and nothing says how it ended.
-fn is_unclear(status: Status) -> bool {
-    status == Status::Unknown
 }
 
 impl FiscalDevice for Atol {

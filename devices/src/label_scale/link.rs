@@ -6,13 +6,12 @@
 
 use std::time::Duration;
 
-use futures_util::FutureExt;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::AsyncReadExt;
 use tokio::time::{Instant, timeout_at};
 
 use super::LabelScaleError;
 use crate::frames::Frames;
-use crate::port::{BytePort, Connector};
+use crate::port::{self, BytePort, Connector};
 
 /// How many times an unanswered question is asked.
 pub(super) const TRIES_MAX: u32 = 3;
@@ -83,15 +82,7 @@ impl<I> Link<I> {
         if self.owes {
             self.port = None;
         }
-        let mut bytes = [0; READ_BYTES];
-        while let Some(port) = &mut self.port {
-            match port.read(&mut bytes).now_or_never() {
-                None => break,
-                Some(Ok(count)) if count > 0 => {}
-                Some(_) => self.port = None,
-            }
-        }
-        if self.port.is_none() {
+        if !port::forget_heard(&mut self.port) {
             self.port = Some((self.connector)().await.map_err(|error| Trouble::NotOpened(error.to_string()))?);
             self.owes = false;
         }
@@ -116,12 +107,7 @@ impl<I> Link<I> {
     }
 
     pub(super) async fn write(&mut self, bytes: &[u8]) -> Result<(), Trouble> {
-        let port = self.port.as_mut().ok_or(Trouble::Lost)?;
-        let written = timeout_at(Instant::now() + self.timing.answer, async {
-            port.write_all(bytes).await?;
-            port.flush().await
-        });
-        if matches!(written.await, Ok(Ok(()))) { Ok(()) } else { Err(Trouble::Lost) }
+        if port::send_or_close(&mut self.port, bytes, self.timing.answer).await { Ok(()) } else { Err(Trouble::Lost) }
     }
 
     pub(super) async fn hear(&mut self, deadline: Instant) -> Result<I, Trouble> {

@@ -86,7 +86,7 @@ impl MassakVpm {
 
     /// One bit per file type, from 1: the file is missing or broken.
     async fn missing(&mut self) -> Result<u32, LabelScaleError> {
-        let answer = self.ask(&[STATUS], STATUS_ANSWER).await?;
+        let answer = self.ask(&[STATUS], &[STATUS_ANSWER]).await?;
         mask(&answer)
     }
 
@@ -151,7 +151,7 @@ impl MassakVpm {
     async fn reset(&mut self) -> Result<(), LabelScaleError> {
         self.read = None;
         self.has_written = false;
-        let answer = self.ask(&[&[RESET], &bit(FILE_ARTICLES).to_le_bytes()[..]].concat(), RESET_ANSWER).await?;
+        let answer = self.ask(&[&[RESET], &bit(FILE_ARTICLES).to_le_bytes()[..]].concat(), &[RESET_ANSWER]).await?;
         if mask(&answer)? & bit(FILE_ARTICLES) != 0 { Ok(()) } else { Err(refused(RESET_ANSWER, "it kept its goods")) }
     }
 
@@ -221,7 +221,7 @@ impl MassakVpm {
         for number in 1..=PARTS_MAX {
             let mut body = vec![READ_PART, kind, 0, 0];
             body.extend(number.to_le_bytes());
-            let answer = self.ask_any(&body, &[PART_ANSWER, NO_PART]).await?;
+            let answer = self.ask(&body, &[PART_ANSWER, NO_PART]).await?;
             let [PART_ANSWER, read, n0, n1, c0, c1, l0, l1, data @ ..] = &answer[..] else {
                 return match answer[..] {
                     [NO_PART, read, ..] if read == kind && number == 1 => Ok(Vec::new()),
@@ -242,12 +242,8 @@ impl MassakVpm {
         Err(unclear("a file has more parts than the largest one may have"))
     }
 
-    async fn ask(&mut self, body: &[u8], answer: u8) -> Result<Vec<u8>, LabelScaleError> {
-        self.ask_any(body, &[answer]).await
-    }
-
     /// Ask until one of these answers comes.
-    async fn ask_any(&mut self, body: &[u8], answers: &[u8]) -> Result<Vec<u8>, LabelScaleError> {
+    async fn ask(&mut self, body: &[u8], answers: &[u8]) -> Result<Vec<u8>, LabelScaleError> {
         let mut error = LabelScaleError::NoAnswer;
         for _ in 0..TRIES_MAX {
             match self.exchange(body, |answer| answers.contains(&answer[0])).await {

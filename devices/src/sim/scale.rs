@@ -181,12 +181,9 @@ impl Machine for Device {
 
 /// ENQ is acknowledged at once, and answered when DC1 has followed.
 pub(crate) fn cas(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
-    match heard {
-        [0x05, ..] => {
-            out.push(0x06);
-            1
-        }
-        [0x11, ..] => {
+    match heard[0] {
+        0x05 => out.push(0x06),
+        0x11 => {
             let content = if load.is_over() {
                 "UFFFFFFFkg".to_owned()
             } else {
@@ -199,10 +196,10 @@ pub(crate) fn cas(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) ->
             out.extend_from_slice(&[0x01, 0x02]);
             out.extend_from_slice(content.as_bytes());
             out.extend_from_slice(&[load.spoils(sum), 0x03, 0x04]);
-            1
         }
-        _ => 1,
+        _ => {}
     }
+    1
 }
 
 pub(crate) fn mettler_8217(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {

@@ -186,17 +186,15 @@ pub fn repair(ours: Vec<Change>, theirs: Vec<Change>) -> Repair {
         if old.as_ref() == Some(&row) {
             continue;
         }
-        match (old.is_some_and(|old| !old.deleted), !row.deleted) {
+        let (was, is) = (old.is_some_and(|old| !old.deleted), !row.deleted);
+        match (was, is) {
+            (true, true) => repair.mended.changed += 1,
+            (false, true) => repair.mended.added += 1,
+            (true, false) => repair.mended.removed += 1,
             (false, false) => {}
-            (was, is) => {
-                let count = match (was, is) {
-                    (true, true) => &mut repair.mended.changed,
-                    (false, _) => &mut repair.mended.added,
-                    (true, false) => &mut repair.mended.removed,
-                };
-                *count += 1;
-                repair.mended.note(&row.key);
-            }
+        }
+        if was || is {
+            repair.mended.note(&row.key);
         }
         repair.put.push(row);
     }

@@ -61,13 +61,11 @@ impl Stop {
             Stop::Line(Ended::Slow) => Some((ByeReason::Slow, Duration::ZERO)),
             Stop::Line(Ended::BadFrame(_)) => Some((ByeReason::Protocol, Duration::ZERO)),
             Stop::Incident(_) => Some((ByeReason::Incident, REFUSED_RETRY)),
-            Stop::Database(_) => Some((ByeReason::Database, Duration::ZERO)),
+            Stop::Database(_) | Stop::NotCompared => Some((ByeReason::Database, Duration::ZERO)),
             Stop::Replaced => Some((ByeReason::Replaced, REFUSED_RETRY)),
             Stop::Cut => Some((ByeReason::LineCut, Duration::ZERO)),
-            Stop::NotCompared => Some((ByeReason::Database, Duration::ZERO)),
-            Stop::Leaving => Some((ByeReason::Leaving, Duration::ZERO)),
+            Stop::Leaving | Stop::Renewed => Some((ByeReason::Leaving, Duration::ZERO)),
             Stop::NotAdmitted(_) | Stop::Refused(_) => Some((ByeReason::NotAdmitted, Duration::ZERO)),
-            Stop::Renewed => Some((ByeReason::Leaving, Duration::ZERO)),
             // Nothing was said: nothing is answered.
             Stop::Silent => None,
         }

@@ -86,6 +86,10 @@ pub async fn count<C: ConnectionTrait>(db: &C) -> Result<u64, DbErr> {
     parked::Entity::find().count(db).await
 }
 
+fn distinct_tills() -> sea_orm::Select<parked::Entity> {
+    parked::Entity::find().select_only().columns([parked::Column::Store, parked::Column::Till]).distinct()
+}
+
 fn in_order() -> sea_orm::Select<parked::Entity> {
     parked::Entity::find()
         .order_by_asc(parked::Column::Store)
@@ -100,15 +104,7 @@ pub(super) async fn tills_with_parked(
     let any = tills.fold(Condition::any(), |any, (store, till)| {
         any.add(parked::Column::Store.eq(store.as_str()).and(parked::Column::Till.eq(*till)))
     });
-    let rows: Vec<TillKey> = parked::Entity::find()
-        .select_only()
-        .column(parked::Column::Store)
-        .column(parked::Column::Till)
-        .distinct()
-        .filter(any)
-        .into_tuple()
-        .all(transaction)
-        .await?;
+    let rows: Vec<TillKey> = distinct_tills().filter(any).into_tuple().all(transaction).await?;
     Ok(rows.into_iter().collect())
 }
 
@@ -149,14 +145,7 @@ pub(super) async fn park(
 /// refused again.
 pub async fn retry(database: &Database, apply: &dyn Apply) -> Result<Retried, DbErr> {
     let mut retried = Retried::default();
-    let tills: Vec<TillKey> = parked::Entity::find()
-        .select_only()
-        .column(parked::Column::Store)
-        .column(parked::Column::Till)
-        .distinct()
-        .into_tuple()
-        .all(&database.reader)
-        .await?;
+    let tills: Vec<TillKey> = distinct_tills().into_tuple().all(&database.reader).await?;
     for till in tills {
         while retried.applied < RETRY_MAX {
             match retry_first(database, apply, &till).await? {

@@ -22,7 +22,7 @@ pub struct Mending {
     jobs: VecDeque<Job>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Asked {
     version: u64,
     round: u32,
@@ -57,16 +57,8 @@ impl Mending {
         }
         // What was mended for an earlier question is reported with the answer to this one.
         let mended = self.of.remove(dataset).map(|earlier| earlier.mended).unwrap_or_default();
-        let asked = Asked {
-            version: digest.version,
-            round: digest.round,
-            total,
-            rows: digest.rows,
-            mended,
-            collected: Vec::new(),
-            stuck: false,
-        };
-        self.of.insert(dataset, asked);
+        let Digest { version, round, rows, .. } = *digest;
+        self.of.insert(dataset, Asked { version, round, total, rows, mended, ..Asked::default() });
         let sum = Job::Sum { dataset };
         if !self.jobs.contains(&sum) {
             self.jobs.push_back(sum);

@@ -243,7 +243,7 @@ impl Session<'_> {
                 read = done(&mut self.reading) => self.read(line, read),
                 kept = done(&mut self.keeping) => self.kept(line, kept),
                 looked = done(&mut self.looking) => self.looked(line, looked),
-                noted = done(&mut self.noting) => self.noted(noted),
+                noted = done(&mut self.noting) => noted.map(|place| self.noted = place).map_err(Stop::from),
                 Some(ask) = asked.recv() => self.ask(line, ask),
                 () = tokio::time::sleep_until(self.note_from), if note_waits => Ok(()),
                 () = tokio::time::sleep_until(self.read_from), if gathers => Ok(()),
@@ -290,13 +290,8 @@ impl Session<'_> {
             && let Some(sink) = self.wiring.sink.clone()
             && let Some(Keep { dataset, changes, upto }) = self.taking.next_keep()
         {
-            self.keeping = Some(
-                async move {
-                    sink.keep(dataset, changes, upto).await?;
-                    Ok((dataset, upto))
-                }
-                .boxed_local(),
-            );
+            self.keeping =
+                Some(async move { sink.keep(dataset, changes, upto).await.map(|()| (dataset, upto)) }.boxed_local());
         }
         self.start_looking();
         let acked = self.sending.acked();
@@ -370,13 +365,6 @@ impl Session<'_> {
         let mut status = self.status.borrow_mut();
         status.datasets.insert(dataset, upto);
         status.dataset_kept_ms = Some(Utc::now().timestamp_millis());
-        Ok(())
-    }
-
-    fn noted(&mut self, noted: Result<Place, DbErr>) -> Result<(), Stop> {
-        self.noted = noted?;
-        let mut status = self.status.borrow_mut();
-        status.lag = status.next.saturating_sub(1 + status.acked);
         Ok(())
     }
 

@@ -62,15 +62,6 @@ pub(super) struct Link {
     answer: Vec<u8>,
 }
 
-/// What came, or why nothing did.
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Heard {
-    Item(Item),
-    Silence,
-    /// The port is gone.
-    Lost,
-}
-
 /// What an idle device or one with an answer says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Presence {
@@ -189,12 +180,12 @@ impl Link {
     }
 
     async fn send_frame(&mut self, command: &'static Command) -> Sent {
-        if !self.write_frame().await {
+        if !port::send_or_close(&mut self.port, &self.frame, self.timing.enquiry).await {
             return Sent::Unclear;
         }
         match self.hear(self.timing.enquiry).await {
-            Heard::Item(Item::Nak) => return Sent::Refused,
-            Heard::Item(Item::Ack) => {}
+            Some(Item::Nak) => return Sent::Refused,
+            Some(Item::Ack) => {}
             _ => return Sent::Unclear,
         }
         match self.read_frame(self.timing.look).await {
@@ -267,8 +258,8 @@ impl Link {
             return Presence::Unclear;
         }
         match self.hear(self.timing.enquiry).await {
-            Heard::Item(Item::Nak) => Presence::Idle,
-            Heard::Item(Item::Ack) => Presence::HasAnswer,
+            Some(Item::Nak) => Presence::Idle,
+            Some(Item::Ack) => Presence::HasAnswer,
             _ => Presence::Unclear,
         }
     }
@@ -276,27 +267,27 @@ impl Link {
     /// The next frame into `self.answer`, acknowledged if it is good and refused if it is not.
     async fn read_frame(&mut self, patience: Duration) -> Read {
         match self.hear(patience).await {
-            Heard::Item(Item::Frame(answer)) => {
+            Some(Item::Frame(answer)) => {
                 self.answer = answer;
                 // If this is lost, the device offers the frame again, and it is discarded before the next command.
                 self.write(&[codec::ACK]).await;
                 Read::Good
             }
-            Heard::Item(_) => {
+            Some(_) => {
                 self.wait_quiet().await;
                 self.write(&[codec::NAK]).await;
                 Read::Garbled
             }
-            Heard::Silence | Heard::Lost => Read::Nothing,
+            None => Read::Nothing,
         }
     }
 
     /// The next item. Silence inside a frame makes the frame bad.
-    async fn hear(&mut self, patience: Duration) -> Heard {
+    async fn hear(&mut self, patience: Duration) -> Option<Item> {
         if let Some(item) = self.decoder.next_item() {
-            return Heard::Item(item);
+            return Some(item);
         }
-        let Some(port) = &mut self.port else { return Heard::Lost };
+        let port = self.port.as_mut()?;
         let mut deadline = Instant::now() + patience;
         let mut bytes = [0; READ_BYTES];
         loop {
@@ -304,7 +295,7 @@ impl Link {
                 Ok(Ok(count)) if count > 0 => {
                     self.decoder.feed(&bytes[..count]);
                     if let Some(item) = self.decoder.next_item() {
-                        return Heard::Item(item);
+                        return Some(item);
                     }
                     if self.decoder.is_mid_frame() {
                         deadline = Instant::now() + self.timing.byte;
@@ -312,13 +303,13 @@ impl Link {
                 }
                 Ok(_) => {
                     self.port = None;
-                    return Heard::Lost;
+                    return None;
                 }
                 Err(_) if self.decoder.is_mid_frame() => {
                     self.decoder.clear();
-                    return Heard::Item(Item::BadFrame);
+                    return Some(Item::BadFrame);
                 }
-                Err(_) => return Heard::Silence,
+                Err(_) => return None,
             }
         }
     }
@@ -327,7 +318,7 @@ impl Link {
     async fn wait_quiet(&mut self) {
         self.decoder.clear();
         let limit = Instant::now() + self.timing.enquiry;
-        while Instant::now() < limit && matches!(self.hear(self.timing.byte).await, Heard::Item(_)) {}
+        while Instant::now() < limit && self.hear(self.timing.byte).await.is_some() {}
         self.decoder.clear();
     }
 
@@ -337,21 +328,8 @@ impl Link {
         port::forget_heard(&mut self.port)
     }
 
-    async fn write_frame(&mut self) -> bool {
-        let frame = std::mem::take(&mut self.frame);
-        let written = self.write(&frame).await;
-        self.frame = frame;
-        written
-    }
-
     async fn write(&mut self, bytes: &[u8]) -> bool {
-        let Some(port) = &mut self.port else { return false };
-        let deadline = Instant::now() + self.timing.enquiry;
-        let written = matches!(timeout_at(deadline, port::send(port, bytes)).await, Ok(Ok(())));
-        if !written {
-            self.port = None;
-        }
-        written
+        port::send_or_close(&mut self.port, bytes, self.timing.enquiry).await
     }
 
     async fn connect(&mut self) -> Result<(), FiscalError> {

@@ -76,7 +76,7 @@ pub(super) fn print(lines: &[String], as_block: bool) -> Vec<Packet> {
     if as_block {
         let mut block = Vec::new();
         for line in lines {
-            fields_line(line, &mut block);
+            fields::put_object(report::TEXT_LINE, &IBM866.encode(line).0, &mut block);
         }
         let mut container = Vec::new();
         fields::put_object(report::TEXT_LINES, &block, &mut container);
@@ -91,10 +91,6 @@ pub(super) fn print(lines: &[String], as_block: bool) -> Vec<Packet> {
         Packet::new(codec::PRINT_LINE, data)
     };
     lines.iter().enumerate().map(packet).collect()
-}
-
-fn fields_line(line: &str, block: &mut Vec<u8>) {
-    fields::put_object(report::TEXT_LINE, &IBM866.encode(line).0, block);
 }
 
 /// Sums of the open day.

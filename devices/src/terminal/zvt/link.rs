@@ -74,14 +74,12 @@ impl Link {
     /// A request that moves no money.
     pub(super) async fn query(&mut self, request: &Packet) -> Result<Report, Trouble> {
         self.reach().await?;
-        let within = self.deadlines.query;
-        self.exchange(request, within, pin!(pending())).await
+        self.exchange(request, self.deadlines.query, pin!(pending())).await
     }
 
     /// A request for which the terminal must have been reached first: see [`Link::reach`].
     pub(super) async fn operate(&mut self, request: &Packet, asked: Asked<'_>) -> Result<Report, Trouble> {
-        let within = self.deadlines.answer;
-        self.exchange(request, within, asked).await
+        self.exchange(request, self.deadlines.answer, asked).await
     }
 
     /// Make sure that the terminal is there, registered and idle.
@@ -89,8 +87,7 @@ impl Link {
         if self.registered {
             // An open port may have been dead for a long time, and a request must not be lost in it.
             let enquiry = Packet::new(codec::STATUS_ENQUIRY, PASSWORD.to_vec());
-            let within = self.deadlines.query;
-            match self.exchange(&enquiry, within, pin!(pending())).await {
+            match self.exchange(&enquiry, self.deadlines.query, pin!(pending())).await {
                 Ok(_) | Err(Trouble::Refused(_)) => return Ok(()),
                 Err(Trouble::Busy) => return Err(Trouble::Busy),
                 Err(_) => tracing::info!("the payment terminal is being reconnected"),
@@ -108,8 +105,8 @@ impl Link {
         let mut data = PASSWORD.to_vec();
         data.push(CONFIGURATION);
         fields::put_bcd(self.currency.into(), 2, &mut data);
-        let within = self.deadlines.query;
-        let report = self.exchange(&Packet::new(codec::REGISTRATION, data), within, pin!(pending())).await;
+        let report =
+            self.exchange(&Packet::new(codec::REGISTRATION, data), self.deadlines.query, pin!(pending())).await;
         match report {
             Ok(Report { abort: None, .. }) => {
                 self.registered = true;
