@@ -21,7 +21,7 @@ use crate::gate::Gate;
 
 /// Decides whether a peer may link.
 pub trait Admit: Send + Sync + 'static {
-    /// `Err` is the sentence of refusal, shown to operators on both sides: it must not tell what would be right.
+    /// `Err` is the reason for the refusal. Operators on both sides see it, so it must not hint at valid credentials.
     fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), String>>;
 
     /// The gate for nodes that prove a key instead of showing a token. Without one, only tokens are accepted.

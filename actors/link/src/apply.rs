@@ -37,7 +37,7 @@ impl PeerRole {
 }
 
 impl Peer {
-    /// Whether this node may deliver documents of `origin`: a till its own, a store those of its tills.
+    /// Whether this node may deliver documents from `origin`: a till only its own, a store those of its tills.
     pub fn speaks_for(&self, origin: &Origin) -> bool {
         match self.role {
             PeerRole::Till => self
@@ -63,7 +63,7 @@ pub enum Outcome {
     Unsupported,
 }
 
-/// The effects of documents in this node's database.
+/// Applies documents to this node's database.
 pub trait Apply: Send + Sync + 'static {
     /// Apply a batch in the transaction that also moves the cursor: one outcome per document, in order. An error aborts
     /// the whole batch, which is then retried; a document that is parked or unsupported must have left nothing behind.

@@ -1,5 +1,5 @@
-//! Documents that are done with, kept for a while: what this node sent up and had acknowledged, and what it received. A
-//! database at the other end that is restored from an older copy recovers from here what it has lost.
+//! The archive of documents that this node sent and had acknowledged, or received. A peer that is restored from a
+//! backup recovers its lost documents from here.
 //!
 //! They are stored in compressed blocks, in the order of the link. Invariants:
 //! - LK-7 A document leaves the outbox in the transaction that archives it; a received document is archived in the
@@ -19,7 +19,7 @@ use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX, DOCUMENTS, ENVELOPE_
 use crate::frame::batch;
 use crate::packing;
 
-/// What this node sent up itself.
+/// The peer name under which this node's own sent documents are archived.
 pub(crate) const OWN: &str = "";
 /// The oldest backup that may be restored is four weeks old; the extra week is for noticing the loss.
 pub(crate) const KEPT_FOR: TimeDelta = TimeDelta::days(35);
@@ -52,8 +52,8 @@ pub(crate) async fn keep<C: ConnectionTrait>(
     Ok(())
 }
 
-/// What is kept of `peer` after `sequence`, in order: as many as fit a frame, and at least one if there are any. The
-/// first need not directly follow `sequence`: earlier ones may have been deleted.
+/// The archived documents of `peer` after `sequence`, in order: as many as fit a frame, and at least one if there are
+/// any. The first need not directly follow `sequence`: earlier ones may have been deleted.
 pub(crate) async fn after<C: ConnectionTrait>(db: &C, peer: &str, sequence: u64) -> Result<Vec<Numbered>, DbErr> {
     let mut found = Vec::new();
     let (mut from, mut bytes) = (sequence, 0);
@@ -90,8 +90,8 @@ pub(crate) enum Whose {
     Received,
 }
 
-/// Delete what has been kept long enough. Never ends. The first run is after an hour, so that a node that keeps
-/// restarting deletes nothing.
+/// Delete expired documents every hour, for ever. The first run is after an hour, so that a node in a restart loop
+/// deletes nothing.
 pub(crate) async fn prune_hourly(database: Database, whose: Whose) {
     loop {
         tokio::time::sleep(PRUNE_EVERY).await;

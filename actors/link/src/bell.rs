@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use tokio::sync::Notify;
 
-/// How often sessions check without a ring.
+/// How often sessions poll when the bell does not ring.
 pub const LOOK_EVERY: Duration = Duration::from_secs(5);
 
 /// Cheap to clone, usable on every thread.
@@ -39,7 +39,7 @@ impl Bell {
     }
 }
 
-/// Hears every ring since the last one it heard; several at once count as one.
+/// A listener that never misses a ring. Several rings since its last wake-up count as one.
 #[derive(Debug)]
 pub struct Ear {
     heard: u64,
@@ -49,7 +49,7 @@ pub struct Ear {
 impl Ear {
     pub async fn heard(&mut self) {
         loop {
-            // Listens from here on, so a ring after the check is not missed.
+            // Subscribe first, so that a ring right after the check is not missed.
             let rung = self.bell.inside.listeners.notified();
             let rings = self.bell.inside.rings.load(Ordering::Acquire);
             if rings != self.heard {

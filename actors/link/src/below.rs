@@ -1,4 +1,4 @@
-//! The nodes below this one, for its operator: what they may do, and answers in whole lines of text.
+//! Operator commands for the nodes below this one. Each returns text that is ready to print.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -25,7 +25,7 @@ pub enum InviteError {
     Database(#[from] DbErr),
 }
 
-/// A token for `peer` of the authority in `folder`, and what to do with it.
+/// Issue an enrolment token for `peer` from the authority in `folder`. Also returns instructions for the operator.
 pub async fn invite(database: &Database, folder: &Path, peer: &Peer) -> Result<(Token, String), InviteError> {
     let authority = Authority::open_or_make(folder)?;
     let token = enrolment::invite(database, authority.fingerprint(), peer).await?;
@@ -55,7 +55,7 @@ pub async fn revoke(database: &Database, name: &str) -> Result<String, DbErr> {
     Ok(format!("{name} is refused from now on ({keys} keys)\n"))
 }
 
-/// Admit the machine that is refused as replaced, and refuse the one that has its place.
+/// Admit the machine that is being refused as replaced, and refuse the one that replaced it.
 pub async fn trust(database: &Database, name: &str) -> Result<String, DbErr> {
     inbox::trust_another(database, name).await?;
     Ok(format!("the next machine that links as {name} is trusted, unless it is the one that had its place\n"))

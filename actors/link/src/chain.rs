@@ -1,8 +1,8 @@
-//! The chain over documents: each place in it holds a hash over the document there and all before it, so that two nodes
-//! that show the same place have the same documents.
+//! The hash chain over documents. Each position has a hash of its document and all earlier ones, so two nodes at the
+//! same position with the same hash have the same documents.
 //!
-//! `chain(n) = first 16 bytes of SHA-256( chain(n-1) ‖ n as u64 little-endian ‖ id ‖ SHA-256(body) )`, `chain(0)` = zeros.
-//! Specified in `deploy/PROTOCOL.md`.
+//! `chain(n) = first 16 bytes of SHA-256( chain(n-1) ‖ n as u64 little-endian ‖ id ‖ SHA-256(body) )`, `chain(0)` =
+//! zeros. Specified in `deploy/PROTOCOL.md`.
 
 use sea_orm::DbErr;
 use sha2::{Digest, Sha256};
@@ -13,7 +13,7 @@ pub type Chain = [u8; 16];
 /// The chain before the first document.
 pub const START: Chain = [0; 16];
 
-/// A place in a chain: the number of a document and the hash there. Number 0 is the place before the first.
+/// A position in a chain: a document's sequence number and the hash there. Sequence 0 is before the first document.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Place {
     pub sequence: u64,
@@ -21,7 +21,7 @@ pub struct Place {
 }
 
 impl Place {
-    /// The place after this one, taken by the document with this id and body.
+    /// The position after appending the document with this id and body.
     pub fn next(&self, id: Uuid, body: &[u8]) -> Place {
         let sequence = self.sequence + 1;
         let digest = Sha256::new()
@@ -40,12 +40,12 @@ impl Place {
     }
 }
 
-/// A number from a row, where the schema stores it signed.
+/// Convert from a database column, which is signed.
 pub(crate) fn number(value: i64) -> Result<u64, DbErr> {
     u64::try_from(value).map_err(|_| DbErr::Type(format!("a number below zero in the link's tables: {value}")))
 }
 
-/// A number for a row.
+/// Convert for a database column.
 pub(crate) fn signed(value: u64) -> Result<i64, DbErr> {
     i64::try_from(value).map_err(|_| DbErr::Type(format!("a number too large for the link's tables: {value}")))
 }

@@ -1,5 +1,5 @@
-//! Datasets: keyed rows, each with the version at which it last changed. "All rows above the version I have, oldest first"
-//! is delta and snapshot in one, and can be resumed wherever it broke off.
+//! Datasets: keyed rows, each with the version at which it last changed. "All rows above the version I have, oldest
+//! first" is delta and snapshot in one, and can be resumed wherever it broke off.
 //!
 //! No two rows of a dataset have the same version, so a version is an exact place to resume from.
 
@@ -16,7 +16,7 @@ use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransactio
 use crate::chain::{number, signed};
 use digest::{Buckets, Mended, Sums};
 
-/// What a row takes besides its key and body, in bytes.
+/// Encoding overhead of a row, on top of its key and body.
 pub const ROW_ENVELOPE_BYTES: usize = 25;
 
 /// The largest row, in bytes: it must fit one frame.
@@ -24,7 +24,7 @@ pub const ROW_BYTES_MAX: usize = 480 * 1024;
 /// Rows of one INSERT: five columns each, and SQLite takes 32,766 values.
 const INSERT_ROWS_MAX: usize = 5_000;
 
-/// A row of a dataset as it travels.
+/// A dataset row as it is replicated.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Change {
     pub key: String,
@@ -35,7 +35,7 @@ pub struct Change {
     pub body: Vec<u8>,
 }
 
-/// What a row takes in a chunk, in bytes.
+/// The encoded size of a row in a chunk.
 pub(crate) fn row_bytes(row: &Change) -> usize {
     row.key.len() + row.body.len() + ROW_ENVELOPE_BYTES
 }
@@ -47,12 +47,12 @@ pub trait DatasetSource: Send + Sync + 'static {
     /// Up to `limit` rows above `after`, by version.
     fn changes(&self, dataset: &'static str, after: u64, limit: u64) -> BoxFuture<'_, Result<Vec<Change>, DbErr>>;
 
-    /// Grows whenever rows may differ from what was given although no version says so: they were mended, or somebody
-    /// asked for a new comparison. What was read before must then be compared.
+    /// Increases whenever rows may have changed without a new version: after a repair, or when a comparison is
+    /// requested. Copies made earlier must then be compared again.
     fn generation(&self) -> u64;
 }
 
-/// Something as it was at a version of its dataset.
+/// A value as of a dataset version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct At<T> {
     pub version: u64,
@@ -63,14 +63,14 @@ pub struct At<T> {
 pub trait DatasetSink: Send + Sync + 'static {
     fn version(&self, dataset: &'static str) -> BoxFuture<'_, Result<u64, DbErr>>;
 
-    /// Keep `changes`, which bring the dataset to version `upto`. May be offered again after a failure.
+    /// Store `changes`, which bring the dataset to version `upto`. May be retried after a failure.
     fn keep<'a>(&'a self, dataset: &'static str, changes: Vec<Change>, upto: u64) -> BoxFuture<'a, Result<(), DbErr>>;
 
-    /// The sums of what is committed, read from the rows themselves; `None` if the version changed meanwhile.
+    /// Checksums computed from the committed rows; `None` if the version changed meanwhile.
     fn own_digest(&self, dataset: &'static str) -> BoxFuture<'_, Result<Option<At<Sums>>, DbErr>>;
 
-    /// Make these buckets equal to `rows`, which are all that they hold at `version`. Does nothing if the dataset is at
-    /// another version by now.
+    /// Replace the contents of these buckets with `rows`, as of `version`. Does nothing if the dataset has moved to
+    /// another version.
     fn mend(
         &self,
         dataset: &'static str,
@@ -89,7 +89,7 @@ pub async fn put(
     change(transaction, dataset, rows.into_iter().map(|(key, body)| (key, Some(body))).collect()).await
 }
 
-/// Remove rows: a tombstone travels in their place.
+/// Remove rows. Tombstones are replicated in their place.
 pub async fn remove(transaction: &DatabaseTransaction, dataset: &'static str, keys: Vec<String>) -> Result<u64, DbErr> {
     change(transaction, dataset, keys.into_iter().map(|key| (key, None)).collect()).await
 }
@@ -146,7 +146,7 @@ fn last_of_each_key(rows: Vec<(String, Option<Vec<u8>>)>) -> Vec<(String, Option
     kept
 }
 
-/// Take `count` versions and return the last of them. The row is locked until the commit.
+/// Allocate `count` versions and return the last. The head row stays locked until the commit.
 async fn take_versions(transaction: &DatabaseTransaction, dataset: &str, count: usize) -> Result<u64, DbErr> {
     use dataset_head::Column;
     let count = signed(count as u64)?;

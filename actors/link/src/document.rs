@@ -1,4 +1,4 @@
-//! A document on its way, and how much a link carries at once.
+//! Documents in transit, and the size limits of a link.
 
 use domain::ids::{StoreId, TillId};
 use uuid::Uuid;
@@ -15,10 +15,10 @@ pub const DOCUMENT_BYTES_MAX: usize = 960 * 1024;
 pub const BATCH_DOCUMENTS_MAX: usize = 500;
 /// Bytes of a batch before compression: the body of a frame.
 pub const BATCH_BYTES_MAX: usize = BODY_BYTES_MAX;
-/// The most that a document takes in a batch besides its body, in bytes: used to keep a batch within a frame.
+/// The maximum encoding overhead of a document, used to keep a batch within one frame.
 pub const ENVELOPE_BYTES_MAX: usize = 192;
 
-/// Where a document was made, and its place in that maker's own chain. Kept unchanged on every hop.
+/// The till that made a document, and the document's position in that till's chain. Unchanged on every hop.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Origin {
     pub store: StoreId,
@@ -40,7 +40,7 @@ pub struct Received {
     pub body: Vec<u8>,
 }
 
-/// A document and the place it has on this link.
+/// A document and its position in this link's chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Numbered {
     pub place: Place,

@@ -1,7 +1,7 @@
-//! The ways down: the nodes that link to this one, one session each.
+//! The server side of the link: one session for each node below.
 //!
-//! Takes their documents into the database, gives them datasets, answers their questions. Who may link is decided by
-//! [`Admit`]; a newer session of a node takes the place of the older one.
+//! Stores their documents, sends them datasets and answers their requests. Who may link is decided by [`Admit`]; a
+//! newer session of a node replaces the older one.
 
 mod crowd;
 mod greeting;
@@ -46,13 +46,12 @@ use heads::Heads;
 pub use status::{DownlinksStatus, PeerStatus};
 use strangers::Strangers;
 
-/// Less than the supervisor gives an actor to stop.
+/// Shorter than the supervisor's timeout for stopping an actor.
 const GOODBYE_WITHIN: Duration = Duration::from_secs(1);
 
-/// Nodes that were away overnight, or all nodes after a restart, are compared spread over this time.
+/// Comparisons are spread over this period, for nodes that were offline overnight and for all nodes after a restart.
 const COMPARE_WITHIN: Duration = Duration::from_secs(30 * 60);
 
-/// What downlinks are built from.
 #[derive(Clone, Debug)]
 pub struct DownlinkSettings {
     /// This node, as the nodes below see it.
@@ -64,7 +63,7 @@ pub struct DownlinkSettings {
     pub compare_within: Duration,
     /// How long a node below may be silent.
     pub patience: Patience,
-    /// What the clocks of the nodes below are compared with.
+    /// The reference for detecting clock skew on the nodes below.
     pub clock: Clock,
 }
 
@@ -107,14 +106,14 @@ pub(crate) struct Wiring {
     pub(crate) heads: watch::Receiver<Heads>,
     /// Rung after every committed batch: the bell of this node's uplink when documents are relayed, and any others.
     pub(crate) commit_bells: Vec<Bell>,
-    /// Whether the node above knows where this database stands.
+    /// Whether this database has been reconciled with the node above.
     pub(crate) compared: Option<watch::Receiver<bool>>,
     pub(crate) elsewhere: Option<Arc<dyn Elsewhere>>,
 }
 
 /// The sessions that other processes of this node hold.
 pub trait Elsewhere: Send + Sync + 'static {
-    /// Whether one of them is with `peer` and the peer answers. False when that is unknown.
+    /// Whether another process has a session with `peer` and the peer responds. False if unknown.
     fn lives<'a>(&'a self, peer: &'a str) -> BoxFuture<'a, bool>;
 }
 
@@ -130,13 +129,13 @@ impl Wiring {
     }
 }
 
-/// The actor.
+/// The actor that accepts connections and owns their sessions.
 pub struct Downlinks {
     wiring: Wiring,
     sessions: Rc<RefCell<Sessions>>,
     heads: watch::Sender<Heads>,
     tasks: TaskTracker,
-    /// However this object ends, its sessions end with it.
+    /// Cancels all sessions when the actor is dropped.
     _all: DropGuard,
 }
 
@@ -170,14 +169,14 @@ impl Downlinks {
         Downlinks { wiring, sessions: Rc::new(RefCell::new(sessions)), heads, tasks: TaskTracker::new(), _all: all }
     }
 
-    /// Give datasets from `source`; `bell` is rung when they change.
+    /// Serve datasets from `source`; `bell` is rung when they change.
     pub fn datasets_from(mut self, source: Arc<TableDatasets>, bell: Bell) -> Downlinks {
         self.wiring.source = Some(source);
         self.wiring.datasets_bell = bell;
         self
     }
 
-    /// Let `intake` take the documents instead of this node's own database.
+    /// Hand documents to `intake` instead of writing them to this node's database.
     pub fn taken_by(mut self, intake: Arc<dyn Intake>) -> Downlinks {
         self.wiring.intake = intake;
         self
@@ -188,14 +187,15 @@ impl Downlinks {
         self
     }
 
-    /// Welcome nobody until this node's uplink reports through `compared` that the node above knows where this database
-    /// stands: a node below that was restored too would be compared with one that does not know what it lost.
+    /// Refuse all peers until the uplink reports through `compared` that this database is reconciled with the node
+    /// above. Otherwise a restored peer could be compared with a database that has itself lost documents without
+    /// knowing it.
     pub fn waits_for(mut self, compared: watch::Receiver<bool>) -> Downlinks {
         self.wiring.compared = Some(compared);
         self
     }
 
-    /// Refuse a copy of a node that is linked to another process.
+    /// Also check the sessions of other processes when detecting cloned nodes.
     pub fn beside(mut self, elsewhere: Arc<dyn Elsewhere>) -> Downlinks {
         self.wiring.elsewhere = Some(elsewhere);
         self
@@ -208,7 +208,7 @@ impl Downlinks {
     }
 }
 
-/// Who is linked now, and what is known of those who were.
+/// The current sessions, and the last known status of every peer.
 #[derive(Debug, Default)]
 pub(crate) struct Sessions {
     pub(crate) strangers: Strangers,
@@ -232,11 +232,11 @@ pub(crate) struct Live {
     pub(crate) stop: CancellationToken,
     /// When its last frame came.
     pub(crate) heard: Rc<Cell<Instant>>,
-    /// Somebody wants to know whether the other side is still there.
+    /// Makes the session ping its peer now.
     pub(crate) probe: Rc<Notify>,
 }
 
-/// Cut the line to one node on purpose, or let it come back. Sender: operators, scripts. Answer: none. Repeat: yes.
+/// Disconnect a node and keep it out, or allow it to reconnect. Sender: operators, scripts. Answer: none. Repeat: yes.
 #[derive(Clone, Debug, actix::Message)]
 #[rtype(result = "()")]
 pub struct SetLine {
@@ -255,17 +255,18 @@ pub struct Status;
 #[rtype(result = "Looking")]
 pub struct Lives(pub String);
 
-/// An answer that is on its way.
+/// The pending answer to [`Lives`].
 #[derive(Debug)]
 pub struct Looking(pub oneshot::Receiver<bool>);
 
-/// Compare the rows of all nodes below with those here, and mend what differs. Sender: operators. Answer: none. Repeat: yes.
+/// Compare the rows of all nodes below with those here, and repair any differences. Sender: operators. Answer: none.
+/// Repeat: yes.
 #[derive(Clone, Copy, Debug, actix::Message)]
 #[rtype(result = "()")]
 pub struct CompareDatasets;
 
-/// Retry parked documents, those of each till in order, part by part. Sender: operators, and the previous part. Answer:
-/// the result, or why the database did not accept it. Repeat: yes.
+/// Retry a batch of parked documents, in order for each till. Sender: operators, and this actor for the next batch.
+/// Answer: the result, or the database error. Repeat: yes.
 #[derive(Clone, Copy, Debug, actix::Message)]
 #[rtype(result = "Result<Retried, String>")]
 pub struct RetryParked;
@@ -294,7 +295,7 @@ impl Actor for Downlinks {
         Ok(())
     }
 
-    /// Say goodbye to the linked nodes, so that they know that this node stops on purpose.
+    /// Send Bye to the linked nodes, so that they know the shutdown is deliberate.
     async fn stopping(&mut self) {
         {
             let mut sessions = self.sessions.borrow_mut();
@@ -303,7 +304,7 @@ impl Actor for Downlinks {
         }
         self.tasks.close();
         if tokio::time::timeout(GOODBYE_WITHIN, self.tasks.wait()).await.is_err() {
-            tracing::warn!("some nodes below could not be told in time that this node stops");
+            tracing::warn!("timed out telling some nodes below about the shutdown");
         }
         self.wiring.refusals.flush().await;
     }
@@ -316,7 +317,8 @@ impl Actor for Downlinks {
 impl Handle<Accept> for Downlinks {
     async fn handle(&mut self, Accept { duplex, from }: Accept, scope: &Scope<Downlinks>) {
         let session = handshake::run(self.wiring.clone(), self.sessions.clone(), duplex, from);
-        // A separate task outlives the scope for a moment, to say goodbye; a panic in it still counts as this actor's.
+        // The session runs in its own task so that it can outlive the scope long enough to send Bye. Its panics are
+        // passed on to this actor.
         let task = tokio::task::spawn_local(self.tasks.track_future(session));
         scope.spawn(async move {
             if let Err(failed) = task.await
@@ -363,7 +365,7 @@ impl Handle<Lives> for Downlinks {
         let (tell, told) = oneshot::channel();
         let sessions = self.sessions.clone();
         scope.spawn(async move {
-            // The asker may be gone.
+            // The caller may have given up.
             tell.send(handshake::lives_here(&sessions, &peer).await).ok();
         });
         Looking(told)
@@ -374,7 +376,7 @@ impl Handle<RetryParked> for Downlinks {
     async fn handle(&mut self, _: RetryParked, scope: &Scope<Downlinks>) -> Result<Retried, String> {
         let retried = parked::retry(&self.wiring.database, self.wiring.apply.as_ref())
             .await
-            .map_err(|error| format!("parked documents cannot be offered again: {error}"))?;
+            .map_err(|error| format!("cannot retry parked documents: {error}"))?;
         if retried.applied > 0 {
             self.wiring.ring_committed();
         }

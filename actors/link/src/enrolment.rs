@@ -1,4 +1,5 @@
-//! How a node gets its certificate: an operator above makes a token, somebody types it at the node below, once.
+//! How a node gets its certificate: an operator creates a one-time token on the upper node and enters it on the lower
+//! one.
 //!
 //! The token holds a secret, by which the node above recognises the node below, and the fingerprint of the authority
 //! above, by which the node below recognises the node above. The secret itself is never sent: it authenticates the
@@ -20,27 +21,27 @@ use crate::frame::headers::named;
 use crate::trust::key::PublicKey;
 use token::Token;
 
-/// Where a node above takes requests for a certificate.
+/// The endpoint for certificate requests.
 pub const PATH: &str = "/link/enrol";
 /// A token is good for a day.
 const TOKEN_LIFE_MS: i64 = 24 * 3_600_000;
 /// Used and expired tokens are kept for a while, so that operators can look them up.
 const KEPT_MS: i64 = 30 * 24 * 3_600_000;
-/// How the authenticated text of a request for a certificate begins.
+/// The prefix of the signed text of a certificate request.
 const TEXT: &[u8] = b"openstore enrol 1\0";
 
 /// A request for a certificate. Bytes are in hexadecimal.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Request {
-    /// Which token.
+    /// The token's id.
     pub token: String,
     pub role: String,
     pub name: String,
     pub public_key: String,
-    /// Of the new key, over the text.
+    /// The new key's signature over [`text`].
     pub signature: String,
-    /// HMAC-SHA256 of the text by the token's secret.
+    /// HMAC-SHA256 over [`text`], with a key derived from the token's secret.
     pub proof: String,
 }
 

@@ -1,8 +1,8 @@
 //! Frames: what one message of a transport carries. The bytes are specified in `deploy/PROTOCOL.md`.
 //!
 //! A frame is a fixed preamble of 16 bytes, a header whose fields follow one another in bincode's legacy layout (fixed
-//! little-endian integers, lengths as u64), and a body. Sizes are checked before anything is allocated; a CRC32C over all
-//! of it detects what was changed on the way.
+//! little-endian integers, lengths as u64), and a body. Sizes are checked before anything is allocated; a CRC32C over
+//! all of it detects corruption in transit.
 
 pub mod batch;
 mod fields;
@@ -22,7 +22,7 @@ const MAGIC: [u8; 2] = *b"OS";
 /// The version of the preamble and of all headers.
 pub const MAJOR: u8 = 1;
 const PREAMBLE_BYTES: usize = 16;
-/// Longest header in bytes: the longest are names and sentences.
+/// The maximum header size. The longest fields are names and error messages.
 pub const HEADER_BYTES_MAX: usize = 4 * 1024;
 /// Longest frame in bytes: a transport must accept this much and need not accept more.
 pub const FRAME_BYTES_MAX: usize = PREAMBLE_BYTES + HEADER_BYTES_MAX + BODY_BYTES_MAX;
@@ -56,7 +56,7 @@ pub enum FrameError {
     UnwantedBody { kind: &'static str },
 }
 
-/// Everything that differs between the kinds of frames, by their names.
+/// Generates [`Frame`] and its dispatch from the names of the frame types.
 macro_rules! frames {
     ($($name:ident),*) => {
         /// A frame, read and checked.
@@ -90,7 +90,7 @@ frames! {
 }
 
 impl Frame {
-    /// Whether it may be long and can wait: documents and rows, which must not delay anything that somebody waits for.
+    /// Whether this is bulk data (documents, rows or checksums), which is sent at low priority.
     pub fn is_bulk(&self) -> bool {
         matches!(self, Frame::Data(_) | Frame::DatasetChunk(_) | Frame::Anew(_) | Frame::Digest(_))
     }

@@ -1,9 +1,8 @@
 //! The gate of an upper node: admits nodes by their keys, renews their certificates, and disconnects them when revoked.
 //!
-//! A node proves that it has the private key of a certificate of this node's authority by signing a random number made
-//! for this connection. A certificate that has expired may only be renewed, and only if its key is known here. A key
-//! that is not known comes from a time that this database has lost: it is accepted if nothing newer is known of its
-//! node.
+//! A node proves that it has the private key of a certificate of this node's authority by signing a nonce. A
+//! certificate that has expired may only be renewed, and only if its key is known here. An unknown key was certified
+//! after the backup that this database was restored from; it is accepted unless its node has a newer key.
 //!
 //! Must never: tell a refused node more than it knows already, or let a revoked key stay linked for more than a second.
 
@@ -30,13 +29,13 @@ use crate::trust::{TrustError, proof};
 use nodes::{Issued, NodeTable};
 use refusals::{Refusal, Refusals};
 
-/// Life of a certificate. Two thirds of it are the time in which a store may be shut and nobody notices.
+/// The lifetime of a certificate. Renewal is due after two thirds, so a store can be shut for 30 days without expiry.
 pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(90 * 24 * 3_600);
-/// A certificate is valid from shortly before it is made: the processes of one head office have clocks of their own.
+/// Certificates are backdated by this much, to allow for clock skew between the processes of a head office.
 const BEFORE_S: u64 = 60;
 /// How often revoked keys are looked up.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// How long after it was recorded a revocation is still looked up: the clock that dated it may differ from ours.
+/// How far back the poll for revocations looks, since the clock that dated one may differ from ours.
 const LOOK_BACK_MS: i64 = 600_000;
 
 /// Cheap to clone, usable on every thread.
@@ -61,7 +60,7 @@ struct Live {
     revoked: CancellationToken,
 }
 
-/// How far a node got.
+/// The access that an authenticated node gets.
 #[derive(Debug)]
 pub(crate) enum Judged {
     In(Seat),
@@ -69,7 +68,7 @@ pub(crate) enum Judged {
     RenewOnly(Seat),
 }
 
-/// The place of a linked node. Dropping it gives it up.
+/// A linked node's registration at the gate, removed on drop.
 #[derive(derive_more::Debug)]
 #[debug("Seat({peer:?})")]
 pub(crate) struct Seat {
@@ -108,7 +107,7 @@ impl Gate {
         &self.0.refusals
     }
 
-    /// What a node that says `hello` must sign.
+    /// The Challenge that answers `hello`.
     pub(crate) fn challenge(&self, hello: &Hello) -> Result<Challenge, Refusal> {
         let (nonce, time_ms) = (rand::random(), now_ms());
         let unable = |error: String| Refusal::new("not able", error);
@@ -118,7 +117,7 @@ impl Gate {
         Ok(Challenge { nonce, time_ms, certificates: chain.iter().map(|one| one.to_vec()).collect(), signature })
     }
 
-    /// Judge the answer to `challenge`, which was made for `hello` and is used only once.
+    /// Verify the answer to `challenge`, which was made for `hello` and is used only once.
     pub(crate) async fn judge(&self, hello: &Hello, challenge: Challenge, auth: Auth) -> Result<Judged, Refusal> {
         let certificate = CertificateDer::from(auth.certificate);
         let trusted = self.0.authority.trusted();

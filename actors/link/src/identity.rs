@@ -1,11 +1,12 @@
-//! Which database this is: a random incarnation, drawn when it is first used, and again when it is found to be an old copy.
+//! The identity of a database: a random incarnation, generated on first use and again when a restore is detected.
 //!
 //! A backup of a database knows nothing of what came after it. So the end of the outbox is also noted in a small file
 //! beside the database: a database that is behind its own note was restored. If both were restored, or both were lost,
 //! the node above notices, because it has seen more than this one remembers.
 //!
 //! Invariants:
-//! - LK-8 A restored database never sends under the incarnation it had: it draws another, and tells the node above.
+//! - LK-8 A restored database never sends under the incarnation it had: it generates a new one, and tells the node
+//!   above.
 //! - LK-9 Until the node above has been asked, such a database is not `compared`, and its till does not sell.
 
 use std::io;
@@ -26,7 +27,7 @@ const ROW: i32 = 1;
 /// The note beside the database, in the data folder.
 pub const NOTE_FILE: &str = "node.state";
 
-/// Which database this is, and whether the node above knows where it stands.
+/// The database's incarnation, and whether it has been reconciled with the node above.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Identity {
     pub incarnation: u64,
@@ -50,7 +51,7 @@ pub async fn identity(database: &Database) -> Result<Identity, DbErr> {
         created_ms: Set(Utc::now().timestamp_millis()),
         compared: Set(false),
     };
-    // Two tasks may race here: what the first one draws counts.
+    // Two tasks may race here; the first insert wins.
     let first = OnConflict::column(node_identity::Column::Id).do_nothing().to_owned();
     node_identity::Entity::insert(fresh).on_conflict(first).exec_without_returning(&database.writer).await?;
     match node_identity::Entity::find_by_id(ROW).one(&database.writer).await? {
@@ -59,7 +60,7 @@ pub async fn identity(database: &Database) -> Result<Identity, DbErr> {
     }
 }
 
-/// This database is an old copy: from now on it speaks as another incarnation.
+/// Give a restored database a new incarnation, and mark it as not compared.
 pub(crate) async fn renew(database: &Database) -> Result<Identity, DbErr> {
     let incarnation = rand::random::<u64>();
     node_identity::Entity::update_many()
@@ -71,7 +72,7 @@ pub(crate) async fn renew(database: &Database) -> Result<Identity, DbErr> {
     Ok(Identity { incarnation, compared: false })
 }
 
-/// The node above has seen where this database stands, and nothing is missing here.
+/// Record that this database is reconciled with the node above and nothing is missing.
 pub(crate) async fn compared<C: ConnectionTrait>(db: &C) -> Result<(), DbErr> {
     node_identity::Entity::update_many()
         .col_expr(node_identity::Column::Compared, Expr::value(true))
@@ -81,7 +82,7 @@ pub(crate) async fn compared<C: ConnectionTrait>(db: &C) -> Result<(), DbErr> {
     Ok(())
 }
 
-/// Where the note lies: a file beside the database.
+/// Storage for the note: normally a file beside the database.
 pub trait NotePlace: Send + Sync + 'static {
     /// None if there is no note.
     fn read(&self) -> Option<String>;
@@ -110,7 +111,7 @@ fn write_whole(file: &Path, text: &str) -> io::Result<()> {
     std::fs::rename(beside, file)
 }
 
-/// What the note says.
+/// The incarnation and the end of the outbox, as recorded outside the database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Note {
     pub(crate) incarnation: u64,
@@ -118,7 +119,7 @@ pub(crate) struct Note {
 }
 
 impl Note {
-    /// None if it cannot be read: then only the node above can tell.
+    /// `None` if the text is malformed. Only the node above can then detect a restore.
     pub(crate) fn from_text(text: &str) -> Option<Note> {
         let mut words = text.split_whitespace();
         let incarnation = u64::from_str_radix(words.next()?, 16).ok()?;
@@ -135,7 +136,7 @@ impl Note {
     /// Is this note ahead of its database, which has this identity and whose outbox ends at `last`?
     pub(crate) fn is_ahead_of(&self, identity: Identity, last: Place) -> bool {
         if !identity.compared {
-            // It is known to be an old copy, or to be new.
+            // The database is already known to be restored or new.
             return false;
         }
         let Place { sequence, chain } = self.last;

@@ -1,8 +1,8 @@
-//! Taking a batch of documents into the database: effects, places and parked documents in one transaction.
+//! Commits a batch of documents: their effects, chain positions and parked documents in one transaction.
 //!
 //! Invariants:
 //! - LK-4 Effects, the cursor of the peer and the heads of the tills move together or not at all.
-//! - LK-5 Behind a parked document nothing of the same till is applied until it is.
+//! - LK-5 While a document is parked, no later document of the same till is applied.
 //! - LK-6 Two sessions of one peer cannot both move its cursor: the later transaction finds it moved and rolls back.
 
 pub(crate) mod incarnations;
@@ -30,7 +30,7 @@ use crate::document::{DOCUMENTS, Numbered, Received};
 use crate::recovery::Restore;
 use crate::session::{Incident, fork};
 
-/// Why a batch is not in the database.
+/// Why a batch was not committed.
 #[derive(Debug, thiserror::Error)]
 pub enum TakeError {
     #[error(transparent)]
@@ -39,7 +39,7 @@ pub enum TakeError {
     Overtaken,
     #[error(transparent)]
     Fenced(#[from] Fenced),
-    /// Nothing is wrong with the batch: it is retried until somebody takes it.
+    /// No process can ingest the batch now. It is retried until one can.
     #[error("nobody takes documents just now: {0}")]
     Nobody(String),
     #[error("the database refused the batch: {0}")]
@@ -101,7 +101,7 @@ pub async fn take(
     take_under(database, None, apply, peer, before, batch).await
 }
 
-/// The same, where only the holder of a lease may do it.
+/// Like [`take`], but with a `fence` it commits only while that lease is held.
 pub async fn take_under(
     database: &Database,
     fence: Option<&Fence>,
@@ -119,7 +119,7 @@ pub async fn take_under(
         }
     }
     let documents: Vec<Received> = batch.iter().map(|numbered| numbered.document.clone()).collect();
-    // Documents that could not be applied, by their place in the batch, with the reason; found attempt by attempt.
+    // Batch index and reason of each document that could not be applied, collected over the attempts.
     let mut refused: BTreeMap<usize, String> = BTreeMap::new();
     loop {
         let transaction = database.begin().await?;
@@ -151,7 +151,7 @@ pub async fn take_under(
             }
         }
         if has_followers(&documents, &clear, &newly) {
-            // What follows them was applied: undo all of it and retry the batch without them.
+            // Documents after a refused one were applied. Roll back, and retry with the refused ones set aside.
             transaction.rollback().await?;
             refused.extend(newly);
             continue;
@@ -172,8 +172,8 @@ pub async fn take_under(
     }
 }
 
-/// Recovers documents of tills that this node had applied and sent up before it was restored from an older copy. A till
-/// of which nothing is left here may begin with any document.
+/// Recovers documents of tills that this node had applied and sent up before it was restored from an older copy. If
+/// nothing of a till is left here, its documents may start at any sequence number.
 pub struct ApplyAgain {
     pub me: Peer,
     /// Must not pass anything on: the node above already has it.
@@ -263,7 +263,7 @@ fn cursor_row(peer: &str, place: Place, now_ms: i64) -> Result<inbox_cursor::Act
     })
 }
 
-/// Which documents are offered, and which are set aside and why. Those that are `known` are neither.
+/// Split a batch into documents to apply and documents to park, with the reason. `known` ones are skipped.
 fn part(
     documents: &[Received],
     known: &BTreeSet<usize>,
@@ -300,7 +300,7 @@ fn has_followers(documents: &[Received], offered: &[usize], refused: &BTreeMap<u
     false
 }
 
-/// Compare and set: only the session that knows where the cursor stands moves it.
+/// Compare-and-set: the cursor moves only if it is still at `before`.
 async fn move_cursor(
     transaction: &DatabaseTransaction,
     peer: &Peer,
@@ -328,12 +328,12 @@ async fn move_cursor(
     if moved.rows_affected == 1 { Ok(()) } else { Err(TakeError::Overtaken) }
 }
 
-/// Which document may come first where nothing of its till is here.
+/// Where a till's chain may start when this database has none of its documents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Start {
     /// The first document of a till only.
     AtTheHead,
-    /// Any: what came before it is no longer kept.
+    /// Any document, because earlier ones may have left the archive.
     Anywhere,
 }
 

@@ -1,5 +1,4 @@
-//! What an operator must look at: rows of table `incident` about datasets. If many nodes report the same, there is one
-//! row.
+//! Records dataset problems in table `incident` for the operator. Identical reports from many nodes share a row.
 
 use chrono::Utc;
 use migrations::database::Database;
@@ -15,7 +14,7 @@ pub(crate) const DATASET_MENDED: &str = "dataset_mended";
 /// The database of the head office was restored from an older copy.
 pub(crate) const DATASET_WENT_BACK: &str = "dataset_went_back";
 
-/// Note something about the rows of `peer`. `about` and `text` are what makes it the same incident.
+/// Record an incident about the rows of `peer`, deduplicated by `kind`, `about` and `text`.
 pub(crate) async fn note(
     database: &Database,
     kind: &'static str,

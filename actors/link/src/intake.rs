@@ -1,4 +1,4 @@
-//! Who takes the documents that sessions receive: this process, or one that owns them.
+//! Where sessions hand received documents: to this process's database, or to the process that owns their partition.
 
 use std::sync::Arc;
 
@@ -11,10 +11,10 @@ use crate::chain::Place;
 use crate::document::Numbered;
 use crate::inbox::{self, TakeError, Taken};
 
-/// Brings documents into the database of the node.
+/// Commits documents to the node's database.
 pub trait Intake: Send + Sync + 'static {
-    /// Apply `batch`, which follows directly on `before`, and answer when it is committed. A batch that was offered before
-    /// may have been committed meanwhile.
+    /// Apply `batch`, which follows directly on `before`, and answer when it is committed. A batch that was offered
+    /// before may have been committed meanwhile.
     fn take<'a>(
         &'a self,
         peer: &'a Peer,
@@ -23,7 +23,7 @@ pub trait Intake: Send + Sync + 'static {
     ) -> BoxFuture<'a, Result<Taken, TakeError>>;
 }
 
-/// Straight into the database.
+/// Writes directly to the database.
 pub struct Here {
     pub database: Database,
     pub apply: Arc<dyn Apply>,

@@ -1,8 +1,8 @@
-//! What both sessions share of a connection: frames read and checked, frames waiting to go out, signs of life.
+//! The connection layer of both kinds of session: frame decoding, send queues and keep-alive.
 //!
-//! The outgoing queues are drained while frames are read, so two nodes that both have much to say never wait for each
-//! other. They are bounded: a session reads documents and rows only while the queue of long frames is short, and a peer
-//! that asks faster than it reads is cut off. Answers, acknowledgements and life signs go before documents and rows.
+//! The outgoing queues are drained while frames are read, so two nodes that both have a lot to send never deadlock.
+//! They are bounded: a session reads documents and rows only while the bulk queue is short, and a peer that asks faster
+//! than it reads is cut off. Answers, acknowledgements and pings go before documents and rows.
 //!
 //! A frame of an unknown kind comes from a newer node. It is ignored, and the session goes on.
 
@@ -19,11 +19,11 @@ use crate::frame::{Bye, ByeReason, Frame, FrameError, Ping, Pong};
 use crate::session::alive::{Alive, Due, Patience};
 use crate::transport::Duplex;
 
-/// Answers that may wait for a peer that does not read.
+/// The most frames that may be queued for a peer that does not read.
 const QUEUE_MAX: usize = 128;
-/// Frames that a session may make by itself ahead of the transport.
+/// How many bulk frames a session may queue ahead of the transport.
 const SHORT_QUEUE: usize = 2;
-/// How long the last frame has to leave.
+/// The timeout for sending Bye.
 const BYE_WITHIN: Duration = Duration::from_secs(2);
 
 /// Why a session ended, as an operator reads it.
@@ -41,25 +41,25 @@ pub(crate) enum Ended {
     Bye { reason: ByeReason, retry_after: Duration, sentence: String },
 }
 
-/// What [`Line::next`] has to say.
+/// An event from [`Line::next`].
 #[derive(Clone, Debug)]
 pub(crate) enum Heard {
     Frame(Box<Frame>),
-    /// The queue has become short: more may be made.
+    /// The bulk queue has room again.
     Room,
 }
 
 pub(crate) struct Line {
     duplex: Duplex,
-    /// What somebody waits for.
+    /// Control frames, requests and replies, which are sent first.
     urgent: VecDeque<Vec<u8>>,
     /// Documents and rows.
     bulk: VecDeque<Vec<u8>>,
     alive: Alive,
     patience: Patience,
-    /// When the last frame came, for others to read.
+    /// When the last frame arrived; shared with the liveness probe.
     heard: Option<Rc<Cell<Instant>>>,
-    /// The unknown kind that came, if one did.
+    /// The last unknown frame kind received, so that the warning is logged only once.
     unknown: Option<u8>,
 }
 
@@ -76,7 +76,7 @@ impl Line {
         }
     }
 
-    /// The next frame that concerns the session. Sends what waits meanwhile, and answers pings. Safe to drop and call again.
+    /// The next event for the session. Meanwhile sends queued frames and answers pings. Cancel-safe.
     pub(crate) async fn next(&mut self) -> Result<Heard, Ended> {
         loop {
             let due = self.alive.next();
@@ -85,7 +85,7 @@ impl Line {
                 () = self.duplex.cut.cancelled() => return Err(Ended::Closed),
                 room = self.duplex.sender.reserve(), if self.waits() => {
                     let Ok(room) = room else {
-                        // The transport no longer sends; a Bye may have come before.
+                        // The sending half is closed, but keep reading: a Bye may already have arrived.
                         self.urgent.clear();
                         self.bulk.clear();
                         continue;
@@ -131,7 +131,7 @@ impl Line {
         }
     }
 
-    /// The next frame, whatever room there is meanwhile.
+    /// The next frame, skipping [`Heard::Room`].
     pub(crate) async fn frame(&mut self) -> Result<Frame, Ended> {
         loop {
             if let Heard::Frame(frame) = self.next().await? {
@@ -159,18 +159,18 @@ impl Line {
         }
     }
 
-    /// Whether there is room for what can wait: documents and rows.
+    /// Whether the bulk queue has room.
     pub(crate) fn has_room(&self) -> bool {
         self.bulk.len() < SHORT_QUEUE
     }
 
-    /// Ask whether the other side is there, without waiting until it has been silent.
+    /// Send a ping now, ahead of schedule.
     pub(crate) fn ping(&mut self) -> Result<(), Ended> {
         let number = self.alive.ask(Instant::now());
         self.send(&Frame::Ping(Ping { number }))
     }
 
-    /// Note in `heard` when a frame comes.
+    /// Record the arrival time of every frame in `heard`.
     pub(crate) fn tell_heard(&mut self, heard: Rc<Cell<Instant>>) {
         self.heard = Some(heard);
     }
@@ -184,7 +184,7 @@ impl Line {
         self.alive.round_trip()
     }
 
-    /// Send what waits and a Bye, if the other side still takes them, and end.
+    /// Send the queued frames and a Bye, if the peer is still reading, and close.
     pub(crate) async fn bye(mut self, reason: ByeReason, retry_after: Duration, sentence: String) {
         let retry_after_ms = u32::try_from(retry_after.as_millis()).unwrap_or(u32::MAX);
         let bye = Frame::Bye(Bye { reason, retry_after_ms, sentence });
@@ -205,7 +205,7 @@ impl Line {
     }
 }
 
-/// Work with the database that a session does beside its line.
+/// A database job that runs concurrently with a session's I/O.
 pub(crate) type Work<T> = LocalBoxFuture<'static, Result<T, DbErr>>;
 
 /// The result of the work; never completes if there is none.

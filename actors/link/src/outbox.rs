@@ -1,8 +1,9 @@
 //! The outbox: documents that wait for the other node, appended in the transaction of the change they report.
 //!
-//! The number is taken by an UPDATE that holds the head row until the commit, so numbers follow commits and have no gaps.
-//! A till appends its own documents: its place in the outbox *is* its place in the till's chain. A server relays those of
-//! its tills under numbers of its own and leaves origin, id and body as they are. One database does one of the two.
+//! The number is taken by an UPDATE that holds the head row until the commit, so numbers follow commits and have no
+//! gaps. A till appends its own documents: its place in the outbox *is* its place in the till's chain. A server relays
+//! those of its tills under numbers of its own and leaves origin, id and body as they are. One database does one of the
+//! two.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +24,7 @@ use crate::document::{
     BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, DOCUMENTS, ENVELOPE_BYTES_MAX, Numbered, Origin, Received,
 };
 
-/// The form of the bodies this version writes.
+/// The schema version of the bodies that this release writes.
 const SCHEMA: u16 = 1;
 /// Rows of one INSERT: twelve columns each, and SQLite takes 32,766 values.
 const INSERT_ROWS_MAX: usize = 2_000;
@@ -45,7 +46,7 @@ pub async fn append(
             body.len()
         )));
     }
-    // The chain of a document that was appended before must be there.
+    // Flush first, so that the head includes any document appended earlier in this transaction.
     writes.flush().await?;
     let transaction = writes.transaction();
     let head = take(transaction, 1, Some((store, till))).await?;
@@ -84,7 +85,7 @@ fn row(place: Place, document: Received) -> Result<outbox::ActiveModel, DbErr> {
     })
 }
 
-/// Pass received documents on to the node above, in the transaction that applies them.
+/// Queue received documents for the node above, in the transaction that applies them.
 pub async fn relay(transaction: &DatabaseTransaction, documents: &[&Received]) -> Result<(), DbErr> {
     if documents.is_empty() {
         return Ok(());
@@ -110,14 +111,14 @@ pub async fn relay(transaction: &DatabaseTransaction, documents: &[&Received]) -
     writes.flush().await
 }
 
-/// What waits, as the cashier sees it.
+/// The backlog, as shown to the cashier.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Unsent {
     pub count: u64,
     pub oldest_created_ms: Option<i64>,
 }
 
-/// What the node above has not acknowledged. Costs two look-ups by key, however much waits.
+/// The unacknowledged documents. Costs two key look-ups, whatever the size of the backlog.
 pub async fn unsent<C: ConnectionTrait>(db: &C) -> Result<Unsent, DbErr> {
     let heads = heads(db).await?;
     let count = heads.last.sequence.saturating_sub(heads.acked.sequence);
@@ -137,7 +138,7 @@ pub async fn unsent<C: ConnectionTrait>(db: &C) -> Result<Unsent, DbErr> {
     Ok(Unsent { count, oldest_created_ms })
 }
 
-/// The last document of this till and its chain; `None` if it has made none, or the database is another's.
+/// The last document of this till and its chain; `None` if it has made none, or the database belongs to another till.
 pub async fn chain_head<C: ConnectionTrait>(
     db: &C,
     store: &StoreId,
@@ -173,7 +174,7 @@ pub(crate) async fn heads<C: ConnectionTrait>(db: &C) -> Result<Heads, DbErr> {
 #[derive(Debug, Default)]
 pub(crate) struct Read {
     pub(crate) documents: Vec<Numbered>,
-    /// There were no more; otherwise a limit was reached.
+    /// The end of the outbox was reached, rather than a limit.
     pub(crate) is_all: bool,
 }
 
@@ -259,8 +260,8 @@ pub(crate) async fn chain_at(db: &DatabaseConnection, sequence: u64) -> Result<O
     }
 }
 
-/// The node above has committed everything up to `acked`: note it, and archive the documents. A long backlog takes
-/// several calls, so that a receipt never waits long; returns how far this one came.
+/// The node above has committed everything up to `acked`: record that, and archive the documents. A long backlog takes
+/// several calls, so that a receipt never waits long; returns the position reached.
 pub(crate) async fn acknowledge(transaction: &DatabaseTransaction, acked: Place, now_ms: i64) -> Result<Place, DbErr> {
     let heads = heads(transaction).await?;
     let mut noted = heads.acked;
@@ -287,8 +288,8 @@ pub(crate) async fn acknowledge(transaction: &DatabaseTransaction, acked: Place,
     Ok(noted)
 }
 
-/// Rebase this outbox on what the node above has: `place` is the end of our own history there. What still waits here
-/// follows under new numbers; on a till, with new places in its own chain too.
+/// Rebase the outbox onto `place`, the end of our history at the node above. Pending documents are renumbered to follow
+/// it; on a till their origin chain is recomputed too.
 pub(crate) async fn rebase(
     transaction: &DatabaseTransaction,
     place: Place,
@@ -328,7 +329,7 @@ pub(crate) async fn rebase(
     Ok(count)
 }
 
-/// Remove those of these documents that wait here too, because they have arrived above. Returns their ids.
+/// Remove pending documents that the node above already has. Returns their ids.
 pub(crate) async fn forget(transaction: &DatabaseTransaction, arrived: &[Numbered]) -> Result<BTreeSet<Uuid>, DbErr> {
     let these = outbox::Column::Id.is_in(arrived.iter().map(|numbered| numbered.document.id));
     let here: Vec<Uuid> = outbox::Entity::find()
@@ -346,7 +347,8 @@ pub(crate) fn narrow<N: TryFrom<i64>>(value: i64) -> Result<N, DbErr> {
     N::try_from(value).map_err(|_| DbErr::Type(format!("a number out of its range in the link's tables: {value}")))
 }
 
-/// Take `count` numbers. The row is locked until the commit; its chain is still that of the document before.
+/// Allocate `count` sequence numbers. The head row stays locked until the commit, and still has the previous document's
+/// hash.
 async fn take(
     transaction: &DatabaseTransaction,
     count: usize,
@@ -375,7 +377,7 @@ async fn take(
     head.ok_or_else(|| DbErr::RecordNotFound("the head of the outbox was not kept".to_owned()))
 }
 
-/// The chain of the last document, beside the number that was taken for it.
+/// The statement that stores the last document's hash in the head row.
 fn chain_kept(chain: Chain) -> UpdateMany<out_head::Entity> {
     out_head::Entity::update_many()
         .col_expr(out_head::Column::Chain, Expr::value(chain.to_vec()))

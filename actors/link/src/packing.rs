@@ -1,11 +1,12 @@
-//! Compression of frames and of kept documents.
+//! Compression of frames and archived documents.
 
 use std::cell::RefCell;
 use std::io;
 
 const ZSTD_LEVEL: i32 = 3;
 
-/// `raw` as one frame of zstd. Each thread keeps its tables, which cost more to make than a receipt to pack.
+/// Compress `raw` into one zstd frame. Each thread reuses its compressor, because creating one costs more than
+/// compressing a receipt.
 pub(crate) fn pack(raw: &[u8]) -> io::Result<Vec<u8>> {
     thread_local! {
         static PACKER: RefCell<Option<zstd::bulk::Compressor<'static>>> = const { RefCell::new(None) };

@@ -1,8 +1,8 @@
 //! A database that was restored from an older copy recovers from the node above what it had sent up and lost.
 //!
-//! The recovery begins after the last document that was acknowledged and ends where the node above stands. Each batch
-//! is committed together with a note of how far the recovery has come, so that it can be resumed after an interruption.
-//! What waits in the outbox and is not among the recovered documents follows at the end, under new numbers: a number is
+//! The recovery begins after the last document that was acknowledged and ends at the cursor of the node above. Each
+//! batch is committed together with a progress record, so that the recovery can be resumed after an interruption.
+//! Pending outbox documents that are not among the recovered ones follow at the end, under new numbers: a number is
 //! never used twice.
 
 use std::time::Duration;
@@ -28,8 +28,8 @@ pub(crate) const BACKFILL_WITHIN: Duration = Duration::from_secs(30);
 /// Recovers what this node had sent up and lost.
 pub trait Restore: Send + Sync + 'static {
     /// `documents` are those that are missing in this database, in the order of the link; none at all if it was
-    /// compared and nothing was missing. No effect may leave this database: what they did outside has already been
-    /// done. An error aborts the batch, which is then requested again.
+    /// compared and nothing was missing. Must have no side effects outside this database, because those have already
+    /// happened. An error aborts the batch, which is then requested again.
     fn restore<'a>(
         &'a self,
         transaction: &'a DatabaseTransaction,
@@ -37,7 +37,7 @@ pub trait Restore: Send + Sync + 'static {
     ) -> BoxFuture<'a, Result<(), DbErr>>;
 }
 
-/// This database was new or an old copy, and the node above has nothing that is not here.
+/// Mark a new or restored database as compared when there is nothing to recover.
 pub(crate) async fn nothing_is_missing(database: &Database, restore: Option<&dyn Restore>) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     if let Some(restore) = restore {
@@ -47,12 +47,12 @@ pub(crate) async fn nothing_is_missing(database: &Database, restore: Option<&dyn
     transaction.commit().await
 }
 
-/// How far a recovery has come.
+/// The progress of a recovery.
 pub(crate) struct Recovery {
     peer: String,
     pub(crate) place: Place,
     upto: Place,
-    /// The database was empty: what the node above no longer keeps need not come.
+    /// The database was empty, so documents that have left the archive above may be skipped.
     from_nothing: bool,
     documents: u64,
 }
@@ -69,7 +69,7 @@ impl Recovery {
             above = peer,
             from = place.sequence,
             upto = upto.sequence,
-            "this database is an old copy: what it had sent is recovered from the node above"
+            "this database is an old copy: recovering its sent documents from the node above"
         );
         Ok(Recovery { peer: peer.to_owned(), place, upto, from_nothing: own.acked.sequence == 0, documents })
     }
@@ -78,7 +78,7 @@ impl Recovery {
         self.place == self.upto
     }
 
-    /// Take a batch that the node above gives back and that ends at `last`, as [`Recovery::follow`] says.
+    /// Commit a recovered batch. `last` is its end, as returned by [`Recovery::follow`].
     pub(crate) async fn take(
         &mut self,
         database: &Database,
@@ -108,7 +108,7 @@ impl Recovery {
         Ok(())
     }
 
-    /// Everything has been recovered: what still waits follows it, and this database is as good as any other.
+    /// Renumber the pending documents to follow the recovered ones, and mark the database as compared.
     pub(crate) async fn finish(self, database: &Database, me: &Peer) -> Result<(), DbErr> {
         let till = own_till(me);
         let transaction = database.begin().await?;
@@ -117,12 +117,12 @@ impl Recovery {
         recovery::Entity::delete_by_id(i32::from(DOCUMENTS)).exec(&transaction).await?;
         identity::compared(&transaction).await?;
         transaction.commit().await?;
-        tracing::warn!(documents = self.documents, waiting, "what was lost has been recovered");
+        tracing::warn!(documents = self.documents, waiting, "the lost documents have been recovered");
         Ok(())
     }
 
-    /// The end of a batch. Each document must be the next one; a database that was empty may begin with the first that is
-    /// still kept.
+    /// Verify a batch and return its end. Documents must be consecutive, but an empty database may start with the
+    /// oldest one still archived.
     pub(crate) fn follow(&self, batch: &[Numbered]) -> Result<Place, Incident> {
         let mut place = self.place;
         for numbered in batch {
@@ -146,7 +146,7 @@ impl Recovery {
     }
 }
 
-/// A till's place in the outbox is its place in its own chain.
+/// The store and till number, if `me` is a till. Only a till's outbox positions are also its origin chain.
 fn own_till(me: &Peer) -> Option<(StoreId, TillId)> {
     let (store, till) = me.name.rsplit_once('/').filter(|_| me.role == PeerRole::Till)?;
     Some((StoreId::new(store).ok()?, TillId(till.parse().ok()?)))

@@ -1,5 +1,4 @@
-//! Questions between nodes: each has a deadline and ends in an answer or a failure. None of them changes money by
-//! itself.
+//! Requests between nodes. Each has a deadline and ends in an answer or an error. None moves money by itself.
 
 use std::time::Duration;
 
@@ -9,9 +8,10 @@ use tokio::sync::oneshot;
 
 use crate::apply::Peer;
 
-/// Find a receipt: body is a receipt uid as text, answer a `v1::receipt::Receipt` body with what already came back.
+/// Find a receipt: body is a receipt uid as text, answer a `v1::receipt::Receipt` body with what has already been
+/// returned.
 pub const FIND_RECEIPT: u32 = 1;
-/// Find a sale: body `v1::requests::SaleBy`, answer as of [`FIND_RECEIPT`].
+/// Find a sale: body `v1::requests::SaleBy`, answer as for [`FIND_RECEIPT`].
 pub const FIND_SALE: u32 = 2;
 /// What is parked in the store: body `v1::requests::ListParked`, answer `ParkedList`.
 pub const LIST_PARKED: u32 = 3;
@@ -31,17 +31,17 @@ pub const RELEASE: u32 = 9;
 pub const TILL_OPERATIONS: u32 = 10;
 /// From a subordinate to its root: the processing centre defines both bodies.
 pub const ACCOUNTS_SYNC: u32 = 11;
-/// From a node that links by a key, answered by the link itself: no body, answer the certificates as PEM text, its own
-/// first.
+/// Renew the certificate of a node that links by key; handled by the link itself. No body. The answer is PEM text, with
+/// the node's own certificate first.
 pub const RENEW: u32 = 12;
 
-/// Name and version of the program that asks, as text; answer those of the program that is asked. Every node answers it.
+/// Exchange program names and versions; both bodies are text. Every node answers it.
 pub const PROGRAM: u32 = 13;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));
 
-/// Whether the first program is of a later minor release than the second, as far as their names say: "openstore 0.2.1".
+/// Whether `software` is a later minor release than `of`. Both have the form "openstore 0.2.1".
 pub fn is_ahead(software: &str, of: &str) -> bool {
     let release = |software: &str| {
         let (major, minor) = software.rsplit(' ').next()?.split_once('.')?;
@@ -51,9 +51,9 @@ pub fn is_ahead(software: &str, of: &str) -> bool {
     release(software).zip(release(of)).is_some_and(|(ours, theirs)| ours > theirs)
 }
 
-/// How a refusal begins when neither the asked node nor one above it knows what was asked for.
+/// The prefix of a refusal when neither the asked node nor any above it has what was requested.
 pub const NOT_KNOWN: &str = "not known";
-/// How a refusal begins when the asked node does not know it, and the node above could not be asked.
+/// The prefix of a refusal when the asked node does not have it and cannot reach the node above.
 pub const UNREACHABLE: &str = "unreachable";
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -67,12 +67,12 @@ pub enum RequestError {
 }
 
 impl RequestError {
-    /// Everybody was asked, and nobody knows it.
+    /// Every node was asked, and none has it.
     pub fn is_not_known(&self) -> bool {
         matches!(self, RequestError::Refused(text) if text.starts_with(NOT_KNOWN))
     }
 
-    /// A node that could not be asked may know it.
+    /// The result is inconclusive, because a node could not be reached.
     pub fn is_unreachable(&self) -> bool {
         match self {
             RequestError::NoLine | RequestError::Deadline => true,
@@ -81,13 +81,13 @@ impl RequestError {
     }
 }
 
-/// What a node answers to the others.
+/// Handles requests from other nodes.
 pub trait Answer: Send + Sync + 'static {
     fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>>;
 }
 
-/// Put a question to the node above and wait for its answer elsewhere, so that many can wait at once. Sender: features, by
-/// [`put`]. Answer: where the answer will come. Repeat: yes.
+/// Send a request to the node above without blocking the uplink's mailbox, so that many can be pending. Sender:
+/// features, through [`put`]. Answer: a receiver for the reply. Repeat: yes.
 #[derive(Clone, Debug, actix::Message)]
 #[rtype(result = "Result<Answering, RequestError>")]
 pub struct Question {
@@ -95,11 +95,11 @@ pub struct Question {
     pub body: Vec<u8>,
 }
 
-/// Where an answer will come.
+/// A pending reply.
 #[derive(Debug)]
 pub struct Answering(pub(crate) oneshot::Receiver<Result<Vec<u8>, RequestError>>);
 
-/// Ask the node above, and wait for `within` at most. Others can ask meanwhile.
+/// Ask the node above, with a timeout. Other requests can run concurrently.
 pub async fn put(
     above: &ActorRef<Question>,
     type_id: u32,
@@ -115,7 +115,7 @@ pub async fn put(
     tokio::time::timeout(within, asked).await.unwrap_or(Err(RequestError::Deadline))
 }
 
-/// Ask the node above, one question after another. Sender: features. Answer: the other node's. Repeat: yes.
+/// Ask the node above, one request at a time. Sender: features. Answer: the other node's. Repeat: yes.
 #[derive(Clone, Debug, actix::Message)]
 #[rtype(result = "Result<Vec<u8>, RequestError>")]
 pub struct AskAbove {

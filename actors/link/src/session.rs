@@ -1,14 +1,15 @@
-//! The rules of a session, without sockets, clocks or databases: what may be sent, what is taken, what it means.
+//! The state machines of a session, without sockets, clocks or databases.
 //!
-//! The lower node sends documents ([`sending`]) and takes datasets ([`taking`]); the upper node takes documents
-//! ([`receiving`]) and gives datasets ([`giving`]); both watch that the other is alive
-//! ([`alive`]), the upper one that their clocks agree ([`clocks`]). The shells in
-//! `uplink` and `downlinks` feed these with frames, times and the results of transactions.
+//! The lower node sends documents ([`sending`]) and receives datasets ([`taking`]); the upper node receives documents
+//! ([`receiving`]) and serves datasets ([`giving`]); both watch that the other is alive ([`alive`]), the upper one that
+//! their clocks agree ([`clocks`]). The shells in `uplink` and `downlinks` feed these with frames, times and the
+//! results of transactions.
 //!
 //! Invariants:
-//! - LK-1 A document is taken only as the next of its channel, and only with the chain that follows from all before it.
-//! - LK-2 What is acknowledged is what was committed.
-//! - LK-3 What is on the way and unacknowledged never exceeds the window by more than one document.
+//! - LK-1 A document is accepted only as the next of its channel, and only with the chain that follows from all before
+//!   it.
+//! - LK-2 Only committed documents are acknowledged.
+//! - LK-3 Unacknowledged data never exceeds the window by more than one document.
 
 pub mod alive;
 pub mod clocks;
@@ -23,7 +24,7 @@ pub mod taking;
 
 use crate::chain::{Chain, Place};
 
-/// How much may be on the way unacknowledged.
+/// How much may be in flight unacknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
     pub documents: u32,
@@ -37,7 +38,7 @@ impl Default for Window {
     }
 }
 
-/// Two databases that disagree, or a peer that breaks the rules. The session ends; an operator reads the sentence.
+/// Two databases disagree, or a peer violates the protocol. The session ends, and the operator sees the message.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize, thiserror::Error)]
 pub enum Incident {
     #[error(

@@ -65,7 +65,7 @@ impl LinkSettings {
         Ok(None)
     }
 
-    /// People and nodes connect over TLS.
+    /// Whether browsers and nodes connect over TLS.
     pub fn is_encrypted(&self) -> bool {
         self.tls || self.tls_certificate.is_some()
     }

@@ -1,6 +1,6 @@
-//! How frames get from node to node: a pair of bounded queues, whatever lies between.
+//! How frames get from node to node: a pair of bounded queues, whatever the transport.
 //!
-//! NATS, for a head office of several processes, will be one more file here and changes nothing above.
+//! A new transport is one more file here and changes nothing in the sessions.
 
 pub mod connect;
 pub mod memory;
@@ -12,8 +12,7 @@ use runtime::reference::ActorRef;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-/// Frames that may wait in a transport, each way. With what the system buffers this hides a round trip; more only
-/// grows memory.
+/// Frames queued in each direction. Together with the socket buffers this covers a round trip; more only costs memory.
 pub const QUEUE_FRAMES_MAX: usize = 8;
 
 /// One end of a connection: whole frames in, whole frames out. Dropping it ends the connection.
@@ -27,16 +26,16 @@ pub struct Duplex {
     pub near: bool,
 }
 
-/// Why there is no connection, as a sentence.
+/// Why connecting failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct DialError(pub String);
 
-/// The way to the node above.
+/// Opens connections to the node above.
 pub trait Dial: Send + Sync + 'static {
     fn dial(&self) -> BoxFuture<'_, Result<Duplex, DialError>>;
 
-    /// Where it leads, for operators.
+    /// The destination, for operators.
     fn to(&self) -> String;
 }
 
@@ -49,5 +48,5 @@ pub struct Accept {
     pub from: String,
 }
 
-/// Who takes connections.
+/// The actor that accepts connections.
 pub type Acceptor = ActorRef<Accept>;

@@ -1,7 +1,7 @@
 //! Keys and certificates: who a node is, and how it proves it.
 //!
 //! A lower node has an Ed25519 key and a certificate of the authority above it ([`credentials`]). An upper node is an
-//! authority ([`authority`]) and certifies itself at each start. Both sign what they show on a line ([`proof`]); what a
+//! authority ([`authority`]) and certifies itself at each start. Both sign the handshake ([`proof`]); what a
 //! certificate says is read and checked in one place ([`certificate`]).
 //!
 //! Must never: let a private key out of its file, or trust a date from a lower node's clock.
@@ -18,7 +18,7 @@ use std::path::PathBuf;
 /// The folder of keys and certificates in a node's data folder.
 pub const FOLDER: &str = "link";
 
-/// Why keys or certificates cannot be used, as a sentence for the operator of the machine.
+/// Why keys or certificates cannot be used. The messages are for the machine's operator.
 #[derive(Debug, thiserror::Error)]
 pub enum TrustError {
     #[error("{} cannot be read or written: {source}; check the permissions of its folder", file.display())]

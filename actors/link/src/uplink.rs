@@ -1,7 +1,7 @@
-//! The way up: one connection to the node above, redialled whenever it is lost.
+//! The client side of the link: one connection to the node above, redialled whenever it is lost.
 //!
-//! Sends the outbox, takes the datasets, asks questions. The database is the queue: this actor holds nothing that a restart
-//! could lose. Its session is a task beside it, so that a busy line never holds up the mailbox.
+//! Sends the outbox, receives datasets and makes requests. The database is the queue: this actor holds nothing that a
+//! restart could lose. Its session runs in a separate task, so that a busy line never holds up the mailbox.
 
 pub mod backoff;
 mod meeting;
@@ -38,14 +38,13 @@ use crate::identity::{Identity, Note, NotePlace};
 use backoff::Backoff;
 pub use status::UplinkStatus;
 
-/// How long a question waits for its answer unless the asker says otherwise.
+/// The default request timeout.
 pub const ASK_WITHIN: Duration = Duration::from_secs(3);
-/// Questions that may wait for the session to take them.
+/// The most requests that may be queued for the session.
 const ASKS_MAX: usize = 16;
 /// How long after its start this node waits for the node above before it trusts its own database.
 const BELIEVED_AFTER: Duration = Duration::from_secs(3);
 
-/// What an uplink is built from.
 #[derive(Clone, derive_more::Debug)]
 pub struct UplinkSettings {
     /// This node, as the node above knows it.
@@ -105,11 +104,12 @@ struct Wiring {
     datasets_bell: Bell,
     restore: Option<Arc<dyn Restore>>,
     note: Notes,
-    /// Whether the node above knows where this database stands.
+    /// Whether this database has been reconciled with the node above.
     compared: watch::Sender<bool>,
 }
 
-/// The note of where the database stands, beside it. It never goes back, and is never behind what was sent.
+/// Maintains the note of the outbox position beside the database. The note never moves back, and always covers what has
+/// been sent.
 #[derive(Clone, Default)]
 struct Notes {
     place: Option<Arc<dyn NotePlace>>,
@@ -121,8 +121,8 @@ impl Notes {
         self.place.as_ref().and_then(|place| place.read()).and_then(|text| Note::from_text(&text))
     }
 
-    /// Call it before documents up to `last` are sent. `is_end`: the outbox has no more; otherwise one note covers all
-    /// that waits.
+    /// Call this before sending documents up to `last`. Unless `last` is the end of the outbox (`is_end`), the end is
+    /// queried, so that one write covers the whole backlog.
     async fn reach(&self, database: &Database, last: Place, is_end: bool) {
         let noted = self.written.lock().await.is_some_and(|note| note.last.sequence >= last.sequence);
         if !noted {
@@ -130,15 +130,16 @@ impl Notes {
         }
     }
 
-    /// The database has another incarnation from now on: what was written says nothing about it.
+    /// Drop the cached note, because the database has a new incarnation.
     async fn forget(&self) {
         *self.written.lock().await = None;
     }
 
-    /// Write down where `database` stands now. `end` is the end of the outbox if it was just read, which saves a query.
+    /// Write the current position of `database` to the note. `end` is the end of the outbox if it was just read, which
+    /// saves a query.
     async fn keep(&self, database: &Database, end: Option<Place>) {
         if let Err(error) = self.try_keep(database, end).await {
-            tracing::warn!(%error, "the note of where the database stands cannot be written");
+            tracing::warn!(%error, "cannot write the database's position to node.state");
         }
     }
 
@@ -148,7 +149,7 @@ impl Notes {
         let note = match (*written, end) {
             // Another task noted a later end meanwhile.
             (Some(note), Some(last)) if note.last.sequence >= last.sequence => return Ok(()),
-            // The incarnation is still that of the last note: a database that draws another forgets its note.
+            // The cached incarnation is still valid: a new incarnation clears the cache.
             (Some(note), Some(last)) => Note { last, ..note },
             _ => {
                 let identity = identity::identity(database).await?;
@@ -168,7 +169,7 @@ impl Notes {
     }
 }
 
-/// The actor.
+/// The actor that owns the connection to the node above.
 pub struct Uplink {
     wiring: Wiring,
     status: Rc<RefCell<UplinkStatus>>,
@@ -215,27 +216,26 @@ impl Uplink {
         }
     }
 
-    /// Recover with `restore` what a database that was restored from an older copy has lost. Without it such a database
-    /// is not linked.
+    /// Use `restore` to recover lost documents after a restore from a backup. Without it, such a database cannot link.
     pub fn restores(mut self, restore: Arc<dyn Restore>) -> Uplink {
         self.wiring.restore = Some(restore);
         self
     }
 
-    /// Note at `place` where the database stands, so that an old copy of it is recognised.
+    /// Record the database's position in `place`, so that a restore can be detected.
     pub fn notes_in(mut self, place: impl NotePlace) -> Uplink {
         self.wiring.note.place = Some(Arc::new(place));
         self
     }
 
-    /// Report through `compared` whether the node above knows where this database stands.
+    /// Report through `compared` whether this database has been reconciled with the node above.
     pub fn tells(mut self, compared: watch::Sender<bool>) -> Uplink {
         self.wiring.compared = compared;
         self
     }
 }
 
-/// Cut the line on purpose, or mend it. A cut holds until it is mended or the actor is restarted. Sender: operators,
+/// Switch the connection off or on. It stays off until it is switched on or the actor restarts. Sender: operators,
 /// scripts. Answer: none. Repeat: yes.
 #[derive(Clone, Copy, Debug, actix::Message)]
 #[rtype(result = "()")]
@@ -243,7 +243,7 @@ pub struct SetLine {
     pub up: bool,
 }
 
-/// How is the line? Sender: screens, operators. Repeat: yes.
+/// Get the connection's status. Sender: screens, operators. Repeat: yes.
 #[derive(Clone, Copy, Debug, actix::Message)]
 #[rtype(result = "UplinkStatus")]
 pub struct Status;
@@ -297,7 +297,7 @@ impl Handle<Status> for Uplink {
 }
 
 impl Uplink {
-    /// Which database this is. One that is behind its own note is an old copy.
+    /// Load the database's identity. A database that is behind its note was restored, and gets a new one.
     async fn recall(&self) -> Result<Identity, sea_orm::DbErr> {
         let database = &self.wiring.database;
         let identity = identity::identity(database).await?;
@@ -307,13 +307,13 @@ impl Uplink {
                 tracing::error!(
                     here = last.sequence,
                     noted = note.last.sequence,
-                    "this database is older than the note beside it: it was restored from a backup"
+                    "this database is older than node.state: it was restored from a backup"
                 );
                 identity::renew(database).await
             }
-            // Compared, but without a note: it comes from elsewhere, or from before the first note.
+            // Compared, but without a note: the database was copied from elsewhere, or predates the first note.
             None if identity.compared && self.wiring.note.place.is_some() => {
-                tracing::error!("there is no note beside this database: the node above is asked where it stands");
+                tracing::error!("node.state is missing: checking this database against the node above");
                 identity::renew(database).await
             }
             _ => Ok(identity),
@@ -368,8 +368,8 @@ async fn look(wiring: Wiring, status: Rc<RefCell<UplinkStatus>>) {
     }
 }
 
-/// The node above cannot be asked now: if this database says that it was compared, it is trusted. A machine that was
-/// restored together with its note does not know that it was; so the node above is asked first if it can be reached.
+/// Fall back on the database's own `compared` flag when the node above is unreachable. Asking that node comes first,
+/// because a machine that was restored together with its note cannot detect the restore.
 async fn believe(wiring: &Wiring) {
     if *wiring.compared.borrow() {
         return;
@@ -377,7 +377,7 @@ async fn believe(wiring: &Wiring) {
     match identity::identity(&wiring.database).await {
         Ok(identity) if identity.compared => drop(wiring.compared.send_replace(true)),
         Ok(_) => {}
-        Err(error) => tracing::warn!(%error, "it is not known whether this database was compared"),
+        Err(error) => tracing::warn!(%error, "cannot read whether this database was compared"),
     }
 }
 
@@ -402,10 +402,10 @@ struct Dialling {
     memory: Memory,
 }
 
-/// What outlives a session.
+/// State that outlives a session.
 struct Memory {
     asked: mpsc::Receiver<Ask>,
-    /// What the previous session had collected of datasets.
+    /// Dataset changes that the previous session received in part.
     left: Left,
 }
 
@@ -419,7 +419,7 @@ impl Dialling {
                 if self.line.changed().await.is_err() {
                     return;
                 }
-                // Switched on by hand: somebody is waiting for it.
+                // An operator switched it on, so reconnect without delay.
                 backoff.reset();
                 continue;
             }
@@ -436,7 +436,7 @@ impl Dialling {
         }
     }
 
-    /// One connection to its end.
+    /// Dial and run one session until it ends.
     async fn once(&mut self) -> session::End {
         let mut line = self.line.clone();
         let cut = async move {
@@ -455,7 +455,7 @@ impl Dialling {
             end = connected => end,
             () = cut => session::End::failed("the line was cut on purpose".to_owned()),
         };
-        // Nobody can answer the questions that are still waiting.
+        // Fail the requests that are still queued.
         while let Ok(ask) = self.memory.asked.try_recv() {
             ask.answer.send(Err(RequestError::NoLine)).ok();
         }

@@ -1,4 +1,4 @@
-//! Tells in 16 bytes whether two nodes have the same rows of a dataset, and in 16 KiB where they differ.
+//! Dataset checksums: 16 bytes show whether two nodes have the same rows, and 16 KiB show where they differ.
 //!
 //! The digest of a dataset is the sum, modulo 2^128, of a hash of each row, so the order in which rows are read does
 //! not matter. The key of a row puts it into one of 1,024 buckets, each with a sum of its own. Removed rows are not
@@ -13,14 +13,14 @@ use sha2::{Digest, Sha256};
 use super::Change;
 use crate::datasets::row_bytes;
 
-/// Parts into which a dataset is divided by the keys of its rows.
+/// A dataset is split into this many buckets by row key.
 pub const BUCKETS: usize = 1_024;
-/// How many keys of mended rows a person is shown.
+/// How many keys of repaired rows the operator is shown.
 pub const KEYS_SHOWN_MAX: usize = 20;
 /// How many characters of a key a person is shown.
 const KEY_SHOWN_CHARS_MAX: usize = 40;
 
-/// The sums of a dataset by bucket, with the bytes that the rows of each take in a frame.
+/// Per-bucket checksums of a dataset, and the encoded size of each bucket's rows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sums {
     sums: Vec<u128>,
@@ -48,7 +48,7 @@ impl Sums {
         self.sums.iter().fold(0, |total, sum| total.wrapping_add(*sum))
     }
 
-    /// Rows that are not removed.
+    /// The number of rows, not counting tombstones.
     pub fn rows(&self) -> u64 {
         self.rows
     }
@@ -73,7 +73,7 @@ impl Sums {
     }
 }
 
-/// The bucket of a key: the first ten bits of its SHA-256, the first byte as the higher one.
+/// The bucket of a key: the first ten bits of its SHA-256, read big-endian.
 pub fn bucket_of(key: &str) -> usize {
     let [first, second, ..] = <[u8; 32]>::from(Sha256::digest(key.as_bytes()));
     usize::from(u16::from_be_bytes([first, second]) >> 6)
@@ -92,7 +92,7 @@ fn hash(row: &Change) -> u128 {
     u128::from_le_bytes(first)
 }
 
-/// A set of buckets, as it travels: bit `n % 8` of byte `n / 8` is bucket `n`.
+/// A set of buckets, in wire format: bit `n % 8` of byte `n / 8` is bucket `n`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Buckets(pub [u8; BUCKETS / 8]);
 
@@ -126,7 +126,7 @@ impl Buckets {
     }
 }
 
-/// What was mended, for an operator.
+/// A summary of a repair, for the operator.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Mended {
     /// Rows that were missing.
@@ -135,7 +135,7 @@ pub struct Mended {
     pub changed: u64,
     /// Rows that should not have been there.
     pub removed: u64,
-    /// The keys of the first of them.
+    /// The first few keys affected.
     pub keys: Vec<String>,
 }
 
@@ -150,7 +150,7 @@ impl Mended {
         }
     }
 
-    /// Add what a later round mended.
+    /// Add the results of a later round.
     pub fn and(&mut self, later: Mended) {
         self.added += later.added;
         self.changed += later.changed;
@@ -172,7 +172,7 @@ impl std::fmt::Display for Mended {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Repair {
     pub put: Vec<Change>,
-    /// Keys that the node above has never heard of.
+    /// Keys to delete, because the node above has no record of them.
     pub forget: Vec<String>,
     pub mended: Mended,
 }

@@ -1,4 +1,5 @@
-//! Datasets kept as they travel, in the node's own tables: what a store passes on to its tills and the head office to all.
+//! Datasets stored in wire format in the node's own tables, from which the head office serves its stores and a store
+//! its tills.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -132,9 +133,9 @@ impl TableDatasets {
         self.shared.sums.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A node below has versions up to `seen`, assigned by this database before it was restored from an older copy:
-    /// continue from there, so that no version is used twice. Returns the previous version if there are rows and it was
-    /// lower. A database without rows of the dataset is a new one: others must not be made equal to it.
+    /// Advance the version to `seen`, which a node below got from this database before it was restored from a backup,
+    /// so that no version is reused. Returns the previous version if it advanced. A database without rows of the
+    /// dataset is new and is left alone: other nodes must not be made to match it.
     pub(crate) async fn count_on(&self, dataset: &'static str, seen: u64) -> Result<Option<u64>, DbErr> {
         let transaction = self.database.begin().await?;
         let before = super::version(&transaction, dataset).await?;
@@ -225,7 +226,7 @@ impl DatasetSink for TableDatasets {
     }
 }
 
-/// Move the version forward, never back: what is retried after a failure may be behind.
+/// Move the version forward, never back: a retried write may carry an older version.
 async fn move_head(transaction: &DatabaseTransaction, dataset: &str, upto: u64) -> Result<(), DbErr> {
     use dataset_head::Column;
     let upto = signed(upto)?;

@@ -1,5 +1,4 @@
-//! What nodes below are asked to do when there are many, so that all of them are served: reconnect one after another,
-//! and have less in flight each.
+//! Load control for many peers: staggered reconnects, and a smaller window for each.
 
 use std::time::Duration;
 
@@ -9,7 +8,7 @@ use crate::session::Window;
 
 /// How many nodes reconnect per second after a restart of this one: that takes a third of a processor.
 const COME_BACK_PER_SECOND: u64 = 500;
-/// Nobody is asked to stay away for longer.
+/// The longest reconnect delay that a peer is given.
 const COME_BACK_WITHIN: Duration = Duration::from_secs(60);
 /// Documents in flight and not committed, of all nodes below together, in bytes.
 const WINDOWS_BYTES_MAX: usize = 512 * 1024 * 1024;
@@ -17,13 +16,13 @@ const WINDOWS_BYTES_MAX: usize = 512 * 1024 * 1024;
 const WINDOW_BYTES_MIN: u32 = 64 * 1024;
 const WINDOW_DOCUMENTS_MIN: u32 = 32;
 
-/// How long one of `linked` nodes waits before it reconnects: each has its own moment, all within a minute.
+/// A random reconnect delay for one of `linked` nodes, at most a minute.
 pub(super) fn slot(linked: usize) -> Duration {
     let all = Duration::from_millis(linked as u64 * 1_000 / COME_BACK_PER_SECOND).min(COME_BACK_WITHIN);
     rand::rng().random_range(Duration::ZERO..=all)
 }
 
-/// The window of one more node when `linked` are linked.
+/// The window for a new session when `linked` nodes are already connected.
 pub(super) fn window(full: Window, linked: usize) -> Window {
     let share = u32::try_from(WINDOWS_BYTES_MAX / linked.max(1)).unwrap_or(u32::MAX);
     if share >= full.bytes {

@@ -1,5 +1,5 @@
-//! From Hello to Agreed: what both databases remember is compared, and a peer that was restored gets back what it lost.
-//! Until then it does not replace another machine of its name.
+//! The handshake from Hello to Agreed: the two histories are compared, and a restored peer recovers its lost documents.
+//! Only then does it replace another machine with the same name.
 
 use std::cell::RefCell;
 
@@ -22,7 +22,7 @@ pub(super) struct Greeted {
     pub(super) window: Window,
 }
 
-/// Welcome an admitted peer, give back what its database lost, and wait until it agrees with what is known here of it.
+/// Welcome an admitted peer, serve its Backfill requests, and wait for Agreed.
 pub(super) async fn greet(
     wiring: &Wiring,
     sessions: &RefCell<Sessions>,
@@ -69,7 +69,7 @@ async fn give_back(wiring: &Wiring, peer: &Peer, asked: &Backfill, line: &mut Li
     let reader = &wiring.database.reader;
     let gone = || Incident::NotKept { whose: peer.name.clone(), after: asked.after };
     let here = archive::chain_at(reader, &peer.name, asked.after).await?;
-    // A peer that remembers nothing takes what there is.
+    // A peer with an empty database accepts whatever is still archived.
     if asked.after > 0 && here.is_some_and(|chain| chain != asked.chain) {
         return Err(gone().into());
     }

@@ -1,4 +1,4 @@
-//! A connection from below until the peer is known, and its end: Hello, admission, replacing an older session, Bye.
+//! The start and end of an incoming connection: Hello, admission, replacing an older session, Bye.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -18,12 +18,12 @@ use crate::line::{Ended, Line};
 use crate::session::Incident;
 use crate::transport::Duplex;
 
-/// How long a connection has to say who it is and to prove it.
+/// How long a connection has to authenticate.
 const HELLO_WITHIN: Duration = Duration::from_secs(15);
-/// A node that was refused for a good reason need not retry sooner.
+/// The retry delay given to a node after an incident or a takeover.
 const REFUSED_RETRY: Duration = Duration::from_secs(5);
 
-/// A node that is there answers a ping within this time.
+/// A live node answers a ping within this time.
 const PROBE_WITHIN: Duration = Duration::from_secs(2);
 const PROBE_LOOK: Duration = Duration::from_millis(10);
 
@@ -66,12 +66,12 @@ impl Stop {
             Stop::Cut => Some((ByeReason::LineCut, Duration::ZERO)),
             Stop::Leaving | Stop::Renewed => Some((ByeReason::Leaving, Duration::ZERO)),
             Stop::NotAdmitted(_) | Stop::Refused(_) => Some((ByeReason::NotAdmitted, Duration::ZERO)),
-            // Nothing was said: nothing is answered.
+            // A connection that never identified itself gets no Bye.
             Stop::Silent => None,
         }
     }
 
-    /// As a refusal, if it is one, for the operator.
+    /// The entry for the refusal log, if this counts as a refusal.
     fn refusal(&self) -> Option<Refusal> {
         let reason = match self {
             Stop::Refused(refusal) => return Some(refusal.clone()),
@@ -140,7 +140,7 @@ pub(super) async fn run(wiring: Wiring, sessions: Rc<RefCell<Sessions>>, duplex:
     }
 }
 
-/// From the first frame until it is known who sent it. `name` is what it called itself, also if it is refused.
+/// Read Hello and authenticate the peer. `name` is set to the name it claimed, even if it is refused.
 async fn greet(
     wiring: &Wiring,
     sessions: &RefCell<Sessions>,
@@ -193,7 +193,7 @@ fn next_number(sessions: &RefCell<Sessions>) -> u64 {
     sessions.last_session
 }
 
-/// Is another session of `peer` there, in this process or in another one, and the node at its end?
+/// Whether `peer` already has a session, in this process or another, and responds on it.
 pub(super) async fn lives(wiring: &Wiring, sessions: &RefCell<Sessions>, peer: &Peer) -> bool {
     if lives_here(sessions, &peer.name).await {
         return true;
@@ -204,7 +204,7 @@ pub(super) async fn lives(wiring: &Wiring, sessions: &RefCell<Sessions>, peer: &
     }
 }
 
-/// A line that broke unseen does not answer.
+/// Ping the session of `peer` in this process. A half-open connection does not answer.
 pub(super) async fn lives_here(sessions: &RefCell<Sessions>, peer: &str) -> bool {
     let live = sessions.borrow().live.get(peer).cloned();
     let Some(live) = live else { return false };
@@ -219,7 +219,7 @@ pub(super) async fn lives_here(sessions: &RefCell<Sessions>, peer: &str) -> bool
     false
 }
 
-/// What is wrong with a node is shown beside its name, whether it is linked or not.
+/// Record an incident in the peer's status, whether it is connected or not.
 fn alarm(sessions: &RefCell<Sessions>, peer: &Peer, hello: &Hello, from: String, incident: &Incident) {
     tracing::error!(peer = peer.name, from, incident = incident.name(), sentence = %incident, "the link is refused");
     let mut sessions = sessions.borrow_mut();
@@ -230,7 +230,7 @@ fn alarm(sessions: &RefCell<Sessions>, peer: &Peer, hello: &Hello, from: String,
     status.incident = Some(incident.to_string());
 }
 
-/// The newest session of a node is the one that counts.
+/// Register a session, cancelling any older session of the same node.
 fn take_over(sessions: &RefCell<Sessions>, peer: &Peer, hello: &Hello, from: String, session: u64) -> Live {
     let mut sessions = sessions.borrow_mut();
     let (heard, probe) = (Rc::new(Cell::new(Instant::now())), Rc::default());

@@ -1,4 +1,4 @@
-//! The versions of this node's datasets, for all its sessions: read once when the bell rings, not by each of thousands.
+//! Dataset versions shared by all sessions, so that a change costs one read rather than thousands.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,12 +13,12 @@ use crate::datasets::table::TableDatasets;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Heads {
     pub(crate) versions: BTreeMap<&'static str, u64>,
-    /// As of [`DatasetSource::generation`].
+    /// See [`DatasetSource::generation`].
     pub(crate) generation: u64,
 }
 
 pub(super) async fn read(source: &TableDatasets, datasets: &[&'static str]) -> Result<Heads, DbErr> {
-    // Before the versions: what is mended meanwhile is seen the next time.
+    // Read this before the versions, so that a concurrent repair is noticed next time.
     let generation = source.generation();
     let mut versions = BTreeMap::new();
     for dataset in datasets {
@@ -43,7 +43,7 @@ pub(super) async fn follow(
                     changed
                 });
             }
-            Err(error) => tracing::error!(%error, "the versions of the datasets cannot be read: nodes below wait"),
+            Err(error) => tracing::error!(%error, "cannot read dataset versions; updates to nodes below are delayed"),
         }
     }
 }

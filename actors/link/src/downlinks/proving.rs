@@ -1,5 +1,4 @@
-//! A connection that has said Hello proves who it is: with its key at the gate, or with a token if it is on this
-//! machine.
+//! Authenticates a connection after Hello: by key at the gate, or by token if it comes from this machine.
 
 use super::Wiring;
 use super::handshake::{Stop, unexpected};
@@ -11,7 +10,7 @@ use crate::line::Line;
 use crate::requests::RENEW;
 use crate::trust::proof;
 
-/// The seat of a node with a key; none for one with a token.
+/// Authenticate the peer. Returns its seat if it used a key, `None` if it used a token.
 pub(super) async fn show(wiring: &Wiring, line: &mut Line, peer: &Peer, hello: &Hello) -> Result<Option<Seat>, Stop> {
     match wiring.admit.gate() {
         Some(gate) if proof::shows_key(&hello.token) => by_key(gate, line, hello).await.map(Some),

@@ -1,4 +1,4 @@
-//! A session with a node below, from Welcome to its end: feeds the rules with frames and database results.
+//! A session with a node below, from Welcome to its end: feeds frames and database results to the state machines.
 
 mod datasets;
 
@@ -27,18 +27,18 @@ use crate::session::receiving::{Answer, Receiving};
 
 use datasets::Given;
 
-/// How often a batch is offered to the database before the session ends.
+/// Attempts to commit a batch before the session ends.
 const TRIES_MAX: u32 = 3;
 /// The wait before a batch is retried, four times longer each time.
 const RETRY_FIRST: Duration = Duration::from_millis(100);
-/// The wait before a batch is retried when nobody was there to take it.
+/// The wait before a batch is retried when no process is available to ingest it.
 const NOBODY_RETRY: Duration = Duration::from_secs(1);
 /// A commit that takes longer means a database that cannot keep up: the peer gets a small window.
 const SLOW_COMMIT: Duration = Duration::from_secs(1);
 /// Requests of one peer that are handled at once.
 const ANSWERS_MAX: usize = 16;
 
-/// Run a session of a peer that has agreed until it cannot go on.
+/// Run a session from Agreed until it ends.
 pub(super) async fn talk(
     wiring: &Wiring,
     sessions: &RefCell<Sessions>,
@@ -72,7 +72,7 @@ pub(super) async fn talk(
     session.go_on(line).await
 }
 
-/// A batch that was offered to the database, when that was, and what came of it.
+/// A batch, the start time of the attempt to commit it, and the result.
 type Offered = (Vec<Numbered>, Instant, Result<Taken, TakeError>);
 
 struct Session<'a> {
@@ -97,7 +97,7 @@ impl Session<'_> {
             if let Err(stop) = self.start_jobs(line) {
                 return stop;
             }
-            // Always in the same order; the line comes last, because a peer may keep it busy.
+            // Fixed priority. The connection comes last, so that a busy peer cannot starve the rest.
             let step = tokio::select! {
                 biased;
                 offered = done(&mut self.applying) => self.offered(line, offered),
@@ -178,7 +178,7 @@ impl Session<'_> {
         self.show(line, |status| {
             let wrong = (ahead_ms != 0).then_some(ahead_ms);
             if wrong.is_some() && status.clock_ahead_ms.is_none() {
-                tracing::warn!(peer = self.peer.name, ahead_ms, "a clock is wrong: that of the peer or our own");
+                tracing::warn!(peer = self.peer.name, ahead_ms, "the peer's clock differs from ours");
             }
             status.clock_ahead_ms = wrong;
         });

@@ -1,4 +1,4 @@
-//! What an operator and a test see of the nodes below.
+//! The status of the nodes below, for operators and tests.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -14,12 +14,12 @@ use crate::frame::Hello;
 pub struct DownlinksStatus {
     /// Every node that linked since the start of this actor, by name.
     pub peers: Vec<PeerStatus>,
-    /// Connections that have not said who they are yet.
+    /// Connections that have not authenticated yet.
     pub strangers: usize,
     /// Connections that were refused.
     pub refused: u64,
     pub last_refusal: Option<String>,
-    /// Lines cut on purpose.
+    /// Peers that were disconnected on purpose.
     pub cut: Vec<String>,
 }
 
@@ -39,9 +39,9 @@ pub struct PeerStatus {
     pub session: u64,
     /// Its last document that is committed here.
     pub applied: u64,
-    /// Taken from the line and not committed yet.
+    /// Documents received and not yet committed.
     pub pending: u64,
-    /// Documents that it had and this node had not committed when it linked, less what has come since.
+    /// Documents that it is known to have and that are not committed here yet.
     pub lag: u64,
     pub window_documents: u32,
     pub window_bytes: u32,
@@ -51,13 +51,13 @@ pub struct PeerStatus {
     pub parked: u64,
     pub last_commit_ms: Option<i64>,
     pub round_trip_us: Option<u64>,
-    /// By how much its clock is ahead of ours, or behind if negative, when one of the two is wrong.
+    /// Its clock skew, negative if it is behind ours; `None` while the clocks agree.
     pub clock_ahead_ms: Option<i64>,
-    /// What it has committed of each dataset.
+    /// Its committed version of each dataset.
     pub datasets: BTreeMap<Cow<'static, str>, u64>,
     /// When its rows were last compared with those here.
     pub compared_ms: Option<i64>,
-    /// Rows of it that differed from those here and have been mended, since the start of this node.
+    /// How many of its rows have been repaired since this node started.
     pub mended: u64,
     pub last_error: Option<String>,
     /// The databases disagree: an operator must look.

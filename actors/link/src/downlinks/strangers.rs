@@ -1,6 +1,6 @@
-//! Connections that have not proved who they are. There are never more than [`STRANGERS_MAX`]: when one more comes, the
-//! one that has waited longest is closed. So a client that opens many silent connections displaces only its own, while
-//! a node says Hello within a round trip.
+//! Unauthenticated connections. There are never more than [`STRANGERS_MAX`]: when one more comes, the one that has
+//! waited longest is closed. So a client that opens many silent connections displaces only its own, while a node says
+//! Hello within a round trip.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -10,13 +10,13 @@ use tokio_util::sync::CancellationToken;
 
 use super::Sessions;
 
-/// With the frames that each may have sent, at most about 1 GiB; usually far less, because a Hello is a hundred bytes.
+/// Limits their buffered frames to about 1 GiB. Usually it is far less, because a Hello is a hundred bytes.
 const STRANGERS_MAX: usize = 512;
 
 #[derive(Debug, Default)]
 pub(crate) struct Strangers {
     last: u64,
-    /// By the order in which they came.
+    /// In order of arrival.
     waiting: BTreeMap<u64, CancellationToken>,
 }
 
@@ -26,7 +26,7 @@ impl Strangers {
     }
 }
 
-/// Counts a connection as a stranger until it is known or gone.
+/// Counts a connection as unauthenticated until dropped.
 pub(super) struct Stranger {
     sessions: Rc<RefCell<Sessions>>,
     number: u64,
@@ -47,7 +47,7 @@ impl Stranger {
         Stranger { sessions: sessions.clone(), number, displaced }
     }
 
-    /// Completes when it must make room.
+    /// Completes when a newer connection evicts this one.
     pub(super) async fn displaced(&self) {
         self.displaced.cancelled().await;
     }

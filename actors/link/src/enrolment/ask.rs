@@ -1,4 +1,4 @@
-//! The side below: makes a key, asks for its certificate, and keeps both.
+//! The enrolment client: generates a key, requests its certificate and stores both.
 
 use std::path::Path;
 use std::time::Duration;
@@ -24,7 +24,7 @@ const WITHIN: Duration = Duration::from_secs(30);
 /// An answer is a handful of certificates.
 const ANSWER_BYTES_MAX: usize = 64 * 1024;
 
-/// Why a node was not enrolled, as a sentence.
+/// Why enrolment failed.
 #[derive(Debug, thiserror::Error)]
 pub enum EnrolError {
     #[error("{0}")]
@@ -39,7 +39,7 @@ pub enum EnrolError {
     Trust(#[from] TrustError),
 }
 
-/// Enrol `me` at the node above at `url`, and keep what it gives in `folder`.
+/// Enrol `me` with the node at `url`, and store the credentials in `folder`.
 pub async fn enrol(
     url: &str,
     allow_plain: bool,
@@ -69,7 +69,7 @@ pub async fn enrol(
 
 async fn post(address: &str, authority: [u8; 16], allow_plain: bool, request: &Request) -> Result<String, String> {
     let url = address.trim_end_matches('/').trim_end_matches(websocket::PATH).to_owned();
-    let failed = |error: &dyn std::fmt::Display| format!("{url} cannot be asked: {error}");
+    let failed = |error: &dyn std::fmt::Display| format!("the request to {url} failed: {error}");
     let host = url.split_once("://").map_or("", |(_, host)| host);
     let body = serde_json::to_vec(request).map_err(|error| failed(&error))?;
     let request = hyper::Request::post(PATH).header(HOST, host).header(CONTENT_TYPE, "application/json");

@@ -1,4 +1,4 @@
-//! The side above: takes requests for a certificate over HTTP, each token once.
+//! The enrolment server: handles certificate requests over HTTP. Each token works once.
 
 use actix_web::{HttpRequest, HttpResponse, web};
 use chrono::Utc;
@@ -81,7 +81,7 @@ async fn certified(gate: &Gate, asked: Request) -> Result<String, Refusal> {
     if taken.rows_affected != 1 {
         return Err(refused("the token was used already: have another made"));
     }
-    // The machine that the node had before loses its access, wherever it is now.
+    // Revoke the node's earlier keys, so that its previous machine loses access.
     nodes::revoke(&transaction, &peer.name).await?;
     nodes::insert(&transaction, &issued).await?;
     transaction.commit().await?;

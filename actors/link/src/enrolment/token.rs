@@ -12,7 +12,7 @@ use crate::trust::key::PublicKey;
 const START: &str = "OS1-";
 const BYTES: usize = 8 + 20 + 16;
 
-/// `OS1-` and 71 letters: which token, its secret, and the fingerprint of the authority.
+/// `OS1-` and 71 base32 characters: the id, the secret and the authority's fingerprint.
 #[derive(Clone, PartialEq, Eq, derive_more::Debug)]
 #[debug("Token({})", self.id_text())]
 pub struct Token {

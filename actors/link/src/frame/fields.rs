@@ -1,11 +1,11 @@
-//! Fields one after another in bincode's legacy layout, each read by its name so that an error can say which it was.
+//! Sequential fields in bincode's legacy layout. The reader names each field, so that an error can identify it.
 
 use crate::document::BODY_BYTES_MAX;
 use bincode::config::{Configuration, Fixint, Limit, LittleEndian};
 
 use super::FrameError;
 
-/// The limit is that of a body: no field is longer, and nothing is allocated for one that claims to be.
+/// Decoding is limited to the size of a body, so a forged length cannot cause a large allocation.
 type Layout = Configuration<LittleEndian, Fixint, Limit<BODY_BYTES_MAX>>;
 const LAYOUT: Layout = bincode::config::legacy().with_limit::<BODY_BYTES_MAX>();
 

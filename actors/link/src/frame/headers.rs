@@ -1,4 +1,4 @@
-//! The headers of all kinds. Fields are only ever added in a new kind or a new major version: the layout has no names.
+//! The headers of all frame kinds. The layout is positional, so a new field needs a new kind or major version.
 
 use super::fields::put;
 use super::load::{Body, Load, Parts};
@@ -101,7 +101,7 @@ macro_rules! header {
 
 numbered!(PeerRole { Till = 1, Store = 2, Hq = 3 });
 
-/// A name and a role as they are in headers.
+/// Encode a name and a role as headers do.
 pub(crate) fn named(name: &str, role: PeerRole) -> Vec<u8> {
     let mut bytes = Vec::new();
     put(&mut bytes, &name);
@@ -118,7 +118,7 @@ pub enum ByeReason {
     Incident,
     /// A newer session of the same node has taken over.
     Replaced,
-    /// The node stops.
+    /// The node is shutting down.
     Leaving,
     /// The line was cut on purpose.
     LineCut,
@@ -158,12 +158,12 @@ header! {
     }
 }
 header! {
-    /// The answer to a Hello that shows a key instead of a token: who the upper node is, and what to sign.
+    /// The answer to a Hello that announces a key: the upper node's proof of identity, and a nonce to sign.
     Challenge = 2 {
         nonce: [u8; 32],
-        /// The upper node's time, which is the one that counts for certificates.
+        /// The upper node's time, against which certificates are checked.
         time_ms: u64,
-        /// The upper node's own first, then what leads from it to an older authority.
+        /// The upper node's certificate, then the cross-certificates that lead to older authorities.
         certificates: Vec<Vec<u8>>,
         /// Over `trust::proof::upper_text`.
         signature: Vec<u8>,
@@ -201,21 +201,21 @@ header! {
     Nack = 7 { channel: u16, expected: u64, sentence: String }
 }
 header! {
-    /// How much may be on the way unacknowledged from now on.
+    /// A new window: how much may be in flight unacknowledged.
     Credit = 8 { channel: u16, documents: u32, bytes: u32 }
 }
 header! { Ping = 9 { number: u64 } }
 header! { Pong = 10 { number: u64 } }
 header! {
-    /// A question with the time that is left for it.
+    /// A request, with the time left until its deadline.
     Request = 11 { id: u64, ttl_ms: u32, type_id: u32 } + body: Vec<u8>
 }
 header! {
-    /// The answer to a request; the body of a refusal is a sentence.
+    /// The answer to a request. The body of a refusal is an error message.
     Reply = 12 { id: u64, status: ReplyStatus } + body: Vec<u8>
 }
 header! {
-    /// What the lower node has of a dataset; also the receipt for each chunk.
+    /// The lower node's version of a dataset. Also acknowledges each chunk.
     DatasetHave = 15 {
         dataset: String,
         /// Committed.
@@ -246,15 +246,15 @@ header! {
     Digest = 18 {
         dataset: String,
         version: u64,
-        /// The upper node numbers its questions in a session; answers, and the rows that follow, carry the number.
+        /// Numbers the upper node's comparisons within a session. Answers and repair rows repeat it.
         round: u32,
-        /// Rows that are not removed.
+        /// The number of rows, not counting tombstones.
         rows: u64,
-        /// Rows that the lower node has mended since it was asked to compare, and the first of their keys, for people.
+        /// How many rows the lower node has repaired in this comparison, and their first few keys for the operator.
         mended: u32,
         keys: String,
     } +
-    /// One of all rows, or one of each bucket.
+    /// One sum over all rows, or one per bucket.
     sums: Vec<u128>
 }
 header! {
@@ -262,16 +262,16 @@ header! {
     Data = 5 { channel: u16 } + documents: Vec<Numbered>
 }
 header! {
-    /// The lower node finds its own history in what the Welcome said: from here on it is the node of that name.
+    /// The lower node's history matches the Welcome. From now on this session represents that node.
     Agreed = 14 { last_sequence: u64 }
 }
 header! {
-    /// The lower node has lost what it had sent after `after`, where its chain was `chain`: it wants it back, in a Data
-    /// frame.
+    /// Requests the documents after `after`, which the lower node sent and has since lost. `chain` is its hash at
+    /// `after`. Answered with a Data frame.
     Backfill = 19 { channel: u16, after: u64, chain: Chain }
 }
 header! {
-    /// The last frame of either side, with a sentence for the other's operator.
+    /// The last frame of either side, with a message for the other's operator.
     Bye = 21 {
         reason: ByeReason,
         /// Do not reconnect sooner than this; 0 leaves it to the other side.

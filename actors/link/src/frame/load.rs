@@ -1,4 +1,4 @@
-//! What a frame carries behind its header. The last fields of the header tell how much it is.
+//! Frame payloads. The last fields of the header give the payload's size.
 
 use super::fields::{Fields, put};
 use super::{FrameError, batch, within};
@@ -18,7 +18,7 @@ pub(super) struct Parts {
     pub(super) flags: u16,
 }
 
-/// The body of a frame before it is known what it holds.
+/// An undecoded frame body.
 pub(super) struct Body<'a> {
     pub(super) bytes: &'a [u8],
     pub(super) packed: bool,
@@ -35,10 +35,10 @@ impl Body<'_> {
 }
 
 pub(super) trait Load: Sized {
-    /// The frame with this behind `header`.
+    /// Encode this payload, appending any size fields to `header`.
     fn pack(&self, header: Vec<u8>) -> Parts;
 
-    /// `fields` are those of the header that are not read yet.
+    /// `fields` holds the unread rest of the header.
     fn unpack(kind: &'static str, fields: &mut Fields<'_>, body: &Body<'_>) -> Result<Self, FrameError>;
 }
 
@@ -75,7 +75,7 @@ impl Load for Vec<Change> {
     }
 }
 
-/// The sums of a dataset: one of all rows, or one of each bucket.
+/// Dataset checksums: one over all rows, or one per bucket.
 impl Load for Vec<u128> {
     fn pack(&self, mut header: Vec<u8>) -> Parts {
         put(&mut header, &(self.len() as u32));
@@ -95,7 +95,7 @@ impl Load for Vec<u128> {
     }
 }
 
-/// `raw`, which holds `count` things, compressed if that makes it shorter.
+/// Pack `count` encoded entries, compressed if that makes them shorter.
 fn pack(mut header: Vec<u8>, count: usize, raw: Vec<u8>) -> Parts {
     put(&mut header, &(count as u32));
     put(&mut header, &(raw.len() as u32));
@@ -108,7 +108,7 @@ fn pack(mut header: Vec<u8>, count: usize, raw: Vec<u8>) -> Parts {
     Parts { header, body: raw, flags: 0 }
 }
 
-/// How many things the body holds, and the body as it was before compression.
+/// Returns the number of entries and the decompressed body.
 fn unpack(kind: &'static str, fields: &mut Fields<'_>, body: &Body<'_>) -> Result<(u32, Vec<u8>), FrameError> {
     let (count, raw_bytes): (u32, u32) = (fields.take("count")?, fields.take("raw_bytes")?);
     fields.end()?;

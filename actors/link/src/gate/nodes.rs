@@ -11,7 +11,7 @@ use sea_orm::{
 use crate::apply::{Peer, PeerRole};
 use crate::trust::key::PublicKey;
 
-/// A certificate that was made.
+/// An issued certificate.
 #[derive(Clone, Debug)]
 pub(crate) struct Issued {
     pub(crate) peer: Peer,

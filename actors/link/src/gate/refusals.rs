@@ -1,5 +1,5 @@
-//! Who was not let in, for the operator: one log line and one row of table `link_refusal` per minute, peer and reason,
-//! with a count. A flood fills neither memory nor disk.
+//! The log of refused connections: one log line and one row of table `link_refusal` per minute, peer and reason, with a
+//! count. A flood fills neither memory nor disk.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -22,13 +22,13 @@ const SENTENCE_CHARS_MAX: usize = 300;
 const MINUTE_MS: i64 = 60_000;
 const FLUSH_EVERY: Duration = Duration::from_millis(500);
 
-/// Why somebody is not let in.
+/// Why a connection was refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{sentence}")]
 pub struct Refusal {
     /// One of a few fixed words, for rows and counters.
     pub reason: &'static str,
-    /// For operators on both sides: it must not tell what would be right.
+    /// Shown to operators on both sides, so it must not hint at valid credentials.
     pub sentence: String,
 }
 
@@ -48,7 +48,7 @@ pub struct Refusals {
 #[derive(Debug, Default)]
 struct Counts {
     total: u64,
-    /// Those of this minute, and older ones that are not written down yet.
+    /// Counts for the current minute, and older ones that are not saved yet.
     counts: BTreeMap<Key, Count>,
 }
 
@@ -66,7 +66,7 @@ impl Refusals {
         Refusals { database, counts: Arc::default() }
     }
 
-    /// Count one, by the address it came from and the name it gave.
+    /// Count a refusal under the peer's address and claimed name.
     pub(crate) fn note(&self, from: &str, name: Option<&str>, refusal: &Refusal) {
         // The port differs with every attempt.
         let host = from.parse::<SocketAddr>().map_or_else(|_| from.to_owned(), |at| at.ip().to_string());
@@ -86,12 +86,12 @@ impl Refusals {
         self.lock().total
     }
 
-    /// Rows that are held in memory: bounded, whatever comes.
+    /// The number of rows in memory, which stays bounded under any load.
     pub fn held(&self) -> usize {
         self.lock().counts.len()
     }
 
-    /// Write down the counts periodically. Never ends.
+    /// Save the counts periodically. Never returns.
     pub(crate) async fn keep(self) {
         let mut flushes = tokio::time::interval(FLUSH_EVERY);
         flushes.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -107,13 +107,13 @@ impl Refusals {
         }
     }
 
-    /// Write down the counts. True if there were any.
+    /// Save the counts. True if there were any.
     pub(crate) async fn flush(&self) -> bool {
         let unwritten = self.lock().take_unwritten();
         let some = !unwritten.is_empty();
         for (key, count) in unwritten {
             if let Err(error) = self.write(&key, &count).await {
-                tracing::error!(%error, "refusals cannot be written down");
+                tracing::error!(%error, "cannot save refusals");
                 self.lock().add(key, &count.sentence, count.unwritten);
             }
         }
@@ -167,7 +167,7 @@ impl Counts {
     /// True if this peer and reason are new in this minute.
     fn add(&mut self, mut key: Key, sentence: &str, times: i64) -> bool {
         if self.counts.len() >= ROWS_A_MINUTE && !self.counts.contains_key(&key) {
-            // The rest share a row, which may replace one that could not be written down.
+            // The overflow shares one row, which may evict a row that could not be saved.
             key = (key.0, OTHERS.to_owned(), OTHERS);
             if self.counts.len() > ROWS_A_MINUTE && !self.counts.contains_key(&key) {
                 self.counts.pop_first();
@@ -182,7 +182,7 @@ impl Counts {
         fresh
     }
 
-    /// What is not written down yet. Past minutes are dropped from the counts.
+    /// Take the unsaved counts and drop past minutes.
     fn take_unwritten(&mut self) -> Vec<(Key, Count)> {
         let unwritten = self.counts.iter().filter(|(_, count)| count.unwritten > 0);
         let taken = unwritten.map(|(key, count)| (key.clone(), count.clone())).collect();

@@ -1,4 +1,4 @@
-//! Which databases a peer has had, as this node saw them.
+//! The database incarnations that this node has seen for each peer.
 
 use chrono::Utc;
 use migrations::entity::peer_incarnation::{ActiveModel, Column, Entity};
@@ -7,7 +7,7 @@ use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransactio
 
 use crate::session::meeting::Known;
 
-/// What is remembered of `peer`, whose Hello names `incarnation`.
+/// The stored state of `peer`, whose Hello names `incarnation`.
 pub(crate) async fn known<C: ConnectionTrait>(db: &C, peer: &str, incarnation: u64) -> Result<Known, DbErr> {
     let named = Entity::find_by_id((peer.to_owned(), incarnation.cast_signed())).one(db).await?;
     let replaced = named.as_ref().map(|row| row.replaced_ms.is_some());
@@ -18,7 +18,7 @@ pub(crate) async fn known<C: ConnectionTrait>(db: &C, peer: &str, incarnation: u
     })
 }
 
-/// From now on this incarnation counts; the one that did before has lost its place.
+/// Make this the current incarnation, and mark the previous one as replaced.
 pub(crate) async fn adopt(transaction: &DatabaseTransaction, peer: &str, incarnation: u64) -> Result<(), DbErr> {
     let now_ms = Utc::now().timestamp_millis();
     replace(transaction, Column::Peer.eq(peer).and(Column::Incarnation.ne(incarnation.cast_signed())), now_ms).await?;
@@ -33,8 +33,8 @@ pub(crate) async fn adopt(transaction: &DatabaseTransaction, peer: &str, incarna
     Ok(())
 }
 
-/// An operator says that a machine which was refused is the right one: those that lost their place are forgotten, and
-/// the one that has it loses it. The next machine of `peer` that connects and is not that one is accepted.
+/// The operator trusts a refused machine: forget the replaced incarnations and mark the current one as replaced. The
+/// next machine of `peer` that connects with any other incarnation is accepted.
 pub(crate) async fn trust_another(transaction: &DatabaseTransaction, peer: &str) -> Result<(), DbErr> {
     let lost = Entity::delete_many().filter(Column::Peer.eq(peer)).filter(Column::ReplacedMs.is_not_null());
     lost.exec(transaction).await?;

@@ -42,7 +42,7 @@ pub struct Parked {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Retried {
     pub applied: u64,
-    /// Still parked, of all tills.
+    /// Documents still parked, across all tills.
     pub left: u64,
     /// For each till that is still held up: the document and why.
     pub held_up: Vec<(TillAddress, u64, String)>,
@@ -159,7 +159,7 @@ pub async fn retry(database: &Database, apply: &dyn Apply) -> Result<Retried, Db
         }
     }
     retried.left = count(&database.reader).await?;
-    tracing::info!(applied = retried.applied, left = retried.left, "parked documents offered again");
+    tracing::info!(applied = retried.applied, left = retried.left, "parked documents retried");
     Ok(retried)
 }
 

@@ -1,12 +1,12 @@
-//! Is the other side still there? Asks when it has been silent, gives up when it stays silent.
+//! Keep-alive: pings the peer periodically, and declares it dead after a long silence.
 
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// Below the half minute after which the strictest routers forget a silent connection.
+/// Below the 30 seconds after which the strictest routers drop an idle connection.
 pub const PING_EVERY: Duration = Duration::from_secs(20);
-/// Two pings and a half without a sign of life.
+/// Two and a half ping intervals.
 pub const DEAD_AFTER: Duration = Duration::from_secs(50);
 
 /// How long the other side may be silent.
@@ -43,7 +43,7 @@ impl Alive {
         Alive { patience, heard: now, pinged: now, number: 0, round_trip: None }
     }
 
-    /// Any frame came.
+    /// Record that a frame arrived.
     pub fn heard(&mut self, now: Instant) {
         self.heard = now;
     }
@@ -68,14 +68,14 @@ impl Alive {
         Due::Nothing
     }
 
-    /// The number of a ping that is sent now.
+    /// Record that a ping is being sent, and return its number.
     pub fn ask(&mut self, now: Instant) -> u64 {
         self.pinged = now;
         self.number += 1;
         self.number
     }
 
-    /// When to ask again.
+    /// When to call [`Alive::due`] next.
     pub fn next(&self) -> Instant {
         (self.heard + self.patience.dead_after).min(self.pinged + self.patience.ping_every)
     }

@@ -1,4 +1,4 @@
-//! Does the clock of the peer agree with ours? Its documents say when they were made, and some of them are made while we listen.
+//! Detects clock skew from the timestamps of the peer's documents, especially those created during the session.
 //!
 //! Nothing else depends on it: every timeout runs on a machine's own timer, and the business day comes from the store.
 
@@ -13,8 +13,8 @@ pub struct Clocks {
 }
 
 impl Clocks {
-    /// `begun_ms` is the time here when the session begins, `last_before` the peer's last document then. Documents that it
-    /// only passes on (`is_origin` is false) may be of any age.
+    /// `begun_ms` is the time here when the session begins, `last_before` the peer's last document then. Documents that
+    /// it only passes on (`is_origin` is false) may be of any age.
     pub fn new(begun_ms: i64, last_before: u64, is_origin: bool) -> Clocks {
         Clocks { begun_ms, last_before, is_origin }
     }

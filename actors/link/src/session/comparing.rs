@@ -1,7 +1,7 @@
-//! The upper node's side of comparing datasets: which of a peer's datasets are due, what it was asked, what its answer means.
+//! The upper node's side of comparing datasets: tracks which of a peer's datasets are due, and interprets its answers.
 //!
-//! Only what both have committed at one version is compared; until both are level, a dataset waits. The peer answers a
-//! digest that differs with its sums by buckets, gets the rows of the first wrong buckets, and answers again.
+//! A dataset is compared only once both nodes have committed the same version. If the digests differ, the peer sends
+//! its per-bucket sums, receives the rows of the first mismatched buckets, and answers again.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -27,9 +27,9 @@ pub fn until_night(now: NaiveTime, random: &mut impl Rng) -> Duration {
 #[derive(Clone, Debug, Default)]
 pub struct Comparing {
     of: BTreeMap<&'static str, State>,
-    /// Answers with sums by buckets since a dataset was due: each mends one bucket at least.
+    /// Repair rounds per dataset since it became due. Each repairs at least one bucket.
     rounds: BTreeMap<&'static str, usize>,
-    /// The number of the last question.
+    /// The number of the last comparison request.
     round: u32,
 }
 
@@ -52,13 +52,13 @@ enum State {
 /// What an answer means.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It belongs to no question that is still open.
+    /// The answer matches no open request.
     Nothing,
     /// The rows are the same.
     Same,
-    /// The peer differs and cannot, or will not, be mended.
+    /// The peer's rows differ, and it cannot or will not repair them.
     Differs,
-    /// Rows of the wrong buckets are to be read: [`Comparing::gives`] or [`Comparing::moved`] follows.
+    /// Read the rows of the mismatched buckets, then call [`Comparing::gives`] or [`Comparing::moved`].
     Search { version: u64, round: u32, theirs: Vec<u128> },
 }
 
@@ -76,7 +76,7 @@ impl Comparing {
         self.of.is_empty()
     }
 
-    /// Heads or receipts have come: what waited for them is due again.
+    /// New versions or acknowledgements arrived, so postponed comparisons are due again.
     pub fn again(&mut self, level: impl Fn(&str) -> Option<u64>) {
         for (dataset, state) in &mut self.of {
             match state {
@@ -97,7 +97,7 @@ impl Comparing {
         Some(dataset)
     }
 
-    /// What was read is of another version than the peer has.
+    /// Postpone the comparison: the data that was read is not at the peer's version.
     pub fn moved(&mut self, dataset: &'static str) {
         self.after_reading(dataset, State::Later);
     }
@@ -108,19 +108,19 @@ impl Comparing {
         !again
     }
 
-    /// The number of the question whether the peer has the same; `None` if it must not be asked yet.
+    /// The round number for a new Digest; `None` if the sums may be stale and must be read again.
     pub fn ask(&mut self, dataset: &'static str, version: u64, sums: &Sums) -> Option<u32> {
         self.round = self.round.wrapping_add(1);
         let round = self.round;
         self.after_reading(dataset, State::Asked { version, round, total: sums.total() }).then_some(round)
     }
 
-    /// Whether to send the rows of wrong buckets; the peer answers once more.
+    /// Whether to send the rows of the mismatched buckets. If so, the peer answers again.
     pub fn gives(&mut self, dataset: &'static str, version: u64, round: u32, sums: &Sums) -> bool {
         self.after_reading(dataset, State::Asked { version, round, total: sums.total() })
     }
 
-    /// Something of the dataset cannot be sent: it is left until the next comparison.
+    /// Skip the dataset until the next comparison, because part of it cannot be sent.
     pub fn give_up(&mut self, dataset: &'static str) {
         self.of.remove(dataset);
     }

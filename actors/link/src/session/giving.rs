@@ -28,7 +28,7 @@ struct Progress {
     kept: u64,
     received: u64,
     sent: u64,
-    /// The last version of each chunk on the way.
+    /// The last version of each chunk in flight.
     on_the_way: VecDeque<u64>,
     /// The version of the dataset here, as last reported.
     head: u64,
@@ -54,7 +54,7 @@ impl Giving {
         Giving { peer: peer.to_owned(), asked: Vec::new(), of: BTreeMap::new(), pace }
     }
 
-    /// The peer says what it has: the first time as a request, then as the receipt for a chunk.
+    /// Handle DatasetHave: the first one subscribes to the dataset, later ones acknowledge chunks.
     pub fn have(&mut self, dataset: &'static str, kept: u64, received: u64, now: Instant) -> Result<(), Incident> {
         match self.of.get_mut(dataset) {
             None => {
@@ -79,8 +79,8 @@ impl Giving {
         }
     }
 
-    /// The versions of the datasets here; any of them may have changed. Returns a dataset of which the peer has more
-    /// than this database remembers giving: then the database was restored from an older copy.
+    /// Update the local dataset versions. Returns a dataset in which the peer is ahead, which means that this database
+    /// was restored from a backup.
     pub fn heads(&mut self, heads: &BTreeMap<&'static str, u64>) -> Result<Option<(&'static str, u64)>, Incident> {
         let mut ahead = None;
         for (dataset, progress) in &mut self.of {
@@ -97,7 +97,7 @@ impl Giving {
         Ok(ahead)
     }
 
-    /// The dataset to read next and the version above which to read. Read and sent are one step: call [`Giving::gave`].
+    /// The next chunk to read. Call [`Giving::gave`] when it has been sent.
     pub fn next(&self) -> Option<Wanted> {
         let bytes = self.pace.room()?.min(CHUNK_BYTES_MAX);
         self.asked.iter().find_map(|dataset| {
@@ -128,13 +128,13 @@ impl Giving {
         self.of.iter().map(|(dataset, progress)| (*dataset, progress.kept))
     }
 
-    /// The version of a dataset at which the peer and this node both are, with nothing on the way.
+    /// The dataset's version, if the peer is fully caught up and nothing is in flight.
     pub fn level(&self, dataset: &str) -> Option<u64> {
         let Progress { kept, sent, head, .. } = *self.of.get(dataset)?;
         (kept == sent && kept == head).then_some(head)
     }
 
-    /// The peer keeps any dataset.
+    /// Whether the peer has subscribed to any dataset.
     pub fn asks(&self) -> bool {
         !self.asked.is_empty()
     }
@@ -143,7 +143,7 @@ impl Giving {
         self.asked.iter().copied()
     }
 
-    /// How many bytes may go at once without a receipt.
+    /// How many bytes may be sent at once without an acknowledgement.
     pub fn bulk_bytes(&self) -> usize {
         self.pace.chunk_bytes().min(CHUNK_BYTES_MAX)
     }

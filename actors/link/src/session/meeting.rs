@@ -1,10 +1,10 @@
-//! Two databases meet and compare what they remember of each other. Either may have been restored from a backup, be
+//! Reconciles the histories of two databases at the start of a session. Either may have been restored from a backup, be
 //! new, or be the copy of a machine that is still running.
 //!
 //! | what is seen | what it means | what follows |
 //! |---|---|---|
 //! | chains equal at the upper node's place | all well, or upper node restored | go on, from the archive if need be |
-//! | the upper node has more, or other history | lower node restored | it draws another incarnation, then recovers |
+//! | the upper node has more, or other history | lower node restored | it takes a new incarnation, then recovers |
 //! | another session of the node lives, and answers | a copy of a running machine | it is refused until the other is gone |
 //! | an incarnation that was replaced | the copied machine comes back | it is refused until an operator decides |
 //!
@@ -20,14 +20,14 @@ use crate::chain::{Chain, Place};
 pub struct Known {
     /// The last document that is committed.
     pub applied: Place,
-    /// The incarnation that says Hello now is the one that counts.
+    /// The incarnation in the Hello is the current one.
     pub counts: bool,
-    /// It did, and another took its place.
+    /// The incarnation in the Hello has been replaced by another.
     pub replaced: bool,
 }
 
 impl Known {
-    /// May a node that says Hello be welcomed? `lives`: another session of it is open, and the node at its end answers.
+    /// Check that the peer may be welcomed. `lives`: it already has a session, and responds on it.
     pub fn meets(&self, peer: &str, lives: bool) -> Result<(), Incident> {
         let whose = || peer.to_owned();
         if self.replaced {
@@ -37,28 +37,28 @@ impl Known {
     }
 }
 
-/// What the lower node remembers of itself, and of what the upper node said.
+/// The lower node's view of its own history.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Own {
     /// The end of the outbox.
     pub last: Place,
     /// What the upper node had acknowledged.
     pub acked: Place,
-    /// The upper node knows where this database stands.
+    /// This database has been reconciled with the upper node.
     pub compared: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     GoOn,
-    /// This database is an old copy: draw another incarnation and reconnect.
+    /// This database was restored: generate a new incarnation and reconnect.
     Renew,
-    /// Recover everything after what was acknowledged, up to the upper node's place.
+    /// Recover everything between the last acknowledged document and the upper node's cursor.
     Recover,
 }
 
 impl Own {
-    /// `applied` is the upper node's place, `here` our chain there if we still know it.
+    /// `applied` is the upper node's cursor; `here` is our hash at that position, if we still have it.
     pub fn meets(&self, peer: &str, applied: Place, here: Option<Chain>) -> Result<Verdict, Incident> {
         if applied.sequence < self.acked.sequence {
             return match here {

@@ -1,5 +1,4 @@
-//! The lower node's side of comparing datasets: says whether its rows are the same, takes the rows of wrong buckets,
-//! and answers again.
+//! The lower node's side of comparing datasets: reports its checksums, replaces mismatched buckets, and reports again.
 //!
 //! The node above is trusted row by row, but not when it has less than half of what is here: then it is being refilled,
 //! and a shop must not lose its goods because of that.
@@ -18,7 +17,7 @@ const BELIEVED_ROWS: u64 = 100;
 #[derive(Clone, Debug, Default)]
 pub struct Mending {
     of: BTreeMap<&'static str, Asked>,
-    /// Done one after another by the shell.
+    /// Run one at a time by the session.
     jobs: VecDeque<Job>,
 }
 
@@ -27,7 +26,7 @@ struct Asked {
     version: u64,
     round: u32,
     total: u128,
-    /// Rows above.
+    /// The row count at the node above.
     rows: u64,
     mended: Mended,
     collected: Vec<Change>,
@@ -35,12 +34,12 @@ struct Asked {
     stuck: bool,
 }
 
-/// Something to do with the database.
+/// A database job.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Job {
-    /// [`Mending::summed`] follows.
+    /// Compute the checksums, then call [`Mending::summed`].
     Sum { dataset: &'static str },
-    /// [`Mending::mended`] follows.
+    /// Replace the buckets, then call [`Mending::mended`].
     Mend { dataset: &'static str, version: u64, round: u32, buckets: Buckets, rows: Vec<Change> },
 }
 
@@ -49,13 +48,13 @@ impl Mending {
         self.jobs.pop_front()
     }
 
-    /// The node above says what it has. `level` is the version here, if all that has come is committed.
+    /// Handle a Digest from the node above. `level` is the local version, if everything received is committed.
     pub fn asked(&mut self, dataset: &'static str, level: Option<u64>, digest: &Digest) {
         let [total] = digest.sums[..] else { return };
         if level != Some(digest.version) {
             return;
         }
-        // What was mended for an earlier question is reported with the answer to this one.
+        // Repairs from an earlier round are reported in the answer to this one.
         let mended = self.of.remove(dataset).map(|earlier| earlier.mended).unwrap_or_default();
         let Digest { version, round, rows, .. } = *digest;
         self.of.insert(dataset, Asked { version, round, total, rows, mended, ..Asked::default() });
@@ -99,7 +98,7 @@ impl Mending {
         Some(answer)
     }
 
-    /// Rows of wrong buckets came.
+    /// Collect the replacement rows for mismatched buckets.
     pub fn rows(&mut self, dataset: &'static str, mut anew: Anew) -> Result<(), Incident> {
         let Some(asked) = self.of.get_mut(dataset) else { return Ok(()) };
         if (asked.version, asked.round) != (anew.version, anew.round) {
@@ -118,7 +117,7 @@ impl Mending {
         Ok(())
     }
 
-    /// Takes what was mended, `None` if the version changed.
+    /// Record the result of a repair; `None` if the version changed meanwhile.
     pub fn mended(&mut self, dataset: &'static str, round: u32, mended: Option<Mended>) {
         match (self.of.get_mut(dataset), mended) {
             (Some(asked), Some(mended)) => {

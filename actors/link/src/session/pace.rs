@@ -1,48 +1,47 @@
-//! How much of a catalogue, or of a backlog of documents, may be on the way: as much as the line carries without
-//! delaying other traffic.
+//! Congestion control for bulk data: keeps as much in flight as the connection carries without delaying other traffic.
 //!
-//! An answer that is put on a line waits for what is on it already. So the window begins small, doubles while receipts come
-//! back quickly, is halved when they come much later than on an empty line, and grows slowly from then on. On a bad line an
-//! answer waits about a second behind the rest, on a good one the window is as wide as memory allows.
+//! A reply queues behind whatever is already in flight. So the window starts small, doubles while acknowledgements come
+//! quickly, halves when they come much later than on an idle connection, and grows slowly from then on. On a bad
+//! connection a reply waits about a second; on a good one only memory limits the window.
 
 use std::collections::VecDeque;
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// The window at first, and the narrowest: a second of a line of 20 kbit/s, with what compression gains.
+/// The initial and minimum window: one second at 20 kbit/s, allowing for compression.
 pub const WINDOW_BYTES_MIN: usize = 4 * 1024;
 /// The widest window, in bytes: more only fills memory.
 pub const WINDOW_BYTES_MAX: usize = 2 * 1024 * 1024;
-/// Chunks on the way, whatever their size.
+/// Applies whatever the size of the chunks.
 pub const CHUNKS_IN_FLIGHT_MAX: usize = 8;
-/// Receipts for rows that come this much later than the quickest show that the line, or a disk, is at its limit.
+/// If rows are acknowledged this much later than the best round trip, the connection or a disk is saturated.
 pub const ROWS_WAIT_MAX: Duration = Duration::from_millis(300);
-/// The same for documents, which are receipted when they are committed.
+/// The same for documents, which are acknowledged only after their commit.
 pub const DOCUMENTS_WAIT_MAX: Duration = Duration::from_secs(1);
-/// Each later receipt moves the remembered quickest time towards its own by one part in this: lines change.
+/// Each slower sample moves the best round trip 1/`FORGET` of the way towards itself, because connections change.
 const FORGET: u32 = 256;
-/// A window that was too wide once grows by one part in this per round trip.
+/// Once it has been halved, the window grows by 1/`GROW` per round trip.
 const GROW: usize = 8;
 
 #[derive(Clone, Debug)]
 pub struct Pace {
     window: usize,
-    /// When each chunk on the way was sent, and what it took before compression.
+    /// The send time and uncompressed size of each chunk in flight.
     sent: VecDeque<(Instant, usize)>,
     quickest: Option<Duration>,
-    /// When the window was halved: what was sent before that says nothing about it.
+    /// When the window was last halved. Chunks sent before then do not halve it again.
     halved: Option<Instant>,
     wait_max: Duration,
 }
 
 impl Pace {
-    /// Receipts that come `wait_max` later than the quickest come too late.
+    /// An acknowledgement that takes `wait_max` longer than the best round trip signals congestion.
     pub fn new(wait_max: Duration) -> Pace {
         Pace { window: WINDOW_BYTES_MIN, sent: VecDeque::new(), quickest: None, halved: None, wait_max }
     }
 
-    /// Bytes of the next chunk before compression; nothing while enough is on the way.
+    /// The uncompressed size of the next chunk; `None` while the window is full.
     pub fn room(&self) -> Option<usize> {
         let on_the_way: usize = self.sent.iter().map(|(_, bytes)| bytes).sum();
         let chunk = self.window / CHUNKS_IN_FLIGHT_MAX;
@@ -50,7 +49,7 @@ impl Pace {
         (free || self.sent.is_empty()).then_some(chunk)
     }
 
-    /// How many bytes a frame may have for which no receipt comes.
+    /// The size limit for a frame that is not acknowledged.
     pub fn chunk_bytes(&self) -> usize {
         self.window / CHUNKS_IN_FLIGHT_MAX
     }
@@ -59,12 +58,12 @@ impl Pace {
         self.sent.push_back((now, bytes));
     }
 
-    /// The last chunk is sent again: no receipt will come for it.
+    /// Forget the newest chunk: it will be retransmitted, so no acknowledgement comes for it.
     pub fn lost(&mut self) {
         self.sent.pop_back();
     }
 
-    /// The receipt for the oldest chunk came.
+    /// The oldest chunk was acknowledged.
     pub fn receipted(&mut self, now: Instant) {
         let Some((sent, bytes)) = self.sent.pop_front() else { return };
         let took = now.saturating_duration_since(sent);
@@ -87,8 +86,8 @@ impl Pace {
 mod tests {
     use super::*;
 
-    /// A line that carries `rate` bytes a second and has a round trip of `trip`: how long what is put on it waits when it has
-    /// settled, and the share of the line that rows get.
+    /// A line that carries `rate` bytes a second and has a round trip of `trip`: how long what is put on it waits when
+    /// it has settled, and the share of the line that rows get.
     fn settled(rate: u64, trip: Duration) -> (Duration, f64) {
         let (mut pace, begun) = (Pace::new(ROWS_WAIT_MAX), Instant::now());
         let (mut now, mut free) = (begun, begun);

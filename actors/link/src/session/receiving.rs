@@ -1,5 +1,4 @@
-//! The receiver's side of a channel: takes the next documents in order, hands them out in batches, moves when they are
-//! committed.
+//! The receiver's side of a channel: accepts documents in order, groups them into batches, and advances on commit.
 
 use std::collections::VecDeque;
 
@@ -11,15 +10,15 @@ use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, 
 pub struct Receiving {
     peer: String,
     applied: Place,
-    /// The last document that was taken, committed or not.
+    /// The last document accepted, committed or not.
     taken: Place,
     waiting: VecDeque<Numbered>,
-    /// Bytes taken and not committed.
+    /// Bytes accepted and not committed.
     bytes: usize,
     /// Bytes of the batch that is being committed.
     batch_bytes: usize,
     window: Window,
-    /// The widest window given in this session: what a fair sender may have on the way.
+    /// The largest window granted in this session: the most that a well-behaved sender can have in flight.
     widest: Window,
     gap_told: bool,
 }
@@ -28,7 +27,7 @@ pub struct Receiving {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
     Nothing,
-    /// All of it was known: acknowledge it again.
+    /// A retransmission: repeat the acknowledgement.
     Again(Place),
     Missing {
         expected: u64,
@@ -49,7 +48,7 @@ impl Receiving {
         self.window
     }
 
-    /// Documents taken and not committed.
+    /// Documents accepted and not committed.
     pub fn pending(&self) -> u64 {
         self.taken.sequence - self.applied.sequence
     }
@@ -96,7 +95,7 @@ impl Receiving {
         Ok(())
     }
 
-    /// Everything that waits, up to the size of one transaction. It must be committed before the next is asked for.
+    /// The waiting documents, up to the size of one transaction. Commit them before asking for the next batch.
     pub fn next_batch(&mut self) -> Option<Vec<Numbered>> {
         let mut batch = Vec::new();
         self.batch_bytes = 0;

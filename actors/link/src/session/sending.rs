@@ -1,4 +1,4 @@
-//! The sender's side of a channel: what may go out, what is on its way, what has been acknowledged.
+//! The sender's side of a channel: tracks the window, the documents in flight and their acknowledgements.
 
 use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX};
 use std::collections::VecDeque;
@@ -14,15 +14,15 @@ pub struct Sending {
     peer: String,
     acked: Place,
     sent: u64,
-    /// The last that ever went out in this session: `sent` goes back when something is asked for again.
+    /// The highest sequence sent in this session. Unlike `sent`, it is not rewound for a retransmission.
     furthest: u64,
     window: Window,
-    /// Places and sizes of what is on its way, in order.
+    /// Positions and sizes of the documents in flight, in order.
     flight: VecDeque<(Place, usize)>,
     flight_bytes: usize,
-    /// The last document of each batch that is on its way.
+    /// The last document of each batch in flight.
     batches: VecDeque<u64>,
-    /// The window is what the receiver takes; this is what the line carries.
+    /// Congestion control: `window` protects the receiver, this protects the connection.
     pace: Pace,
 }
 
@@ -35,7 +35,7 @@ pub struct Room {
 }
 
 impl Sending {
-    /// Resume where the receiver stands; the two nodes have been compared.
+    /// Resume at the receiver's cursor, after the two histories have been compared.
     pub fn resume(peer: &str, applied: Place, window: Window) -> Sending {
         let whose = peer.to_owned();
         let sent = applied.sequence;
@@ -75,7 +75,7 @@ impl Sending {
         (documents > 0 && bytes > 0).then_some(Room { after: self.sent, documents, bytes })
     }
 
-    /// These were given to the transport, in order, right after what was sent before.
+    /// Record the next batch as handed to the transport.
     pub fn sending(&mut self, documents: impl IntoIterator<Item = (Place, usize)>, now: Instant) {
         let bytes_before = self.flight_bytes;
         for (place, bytes) in documents {
@@ -88,7 +88,7 @@ impl Sending {
         self.furthest = self.furthest.max(self.sent);
     }
 
-    /// The receiver has committed everything up to `place`. False if that was known.
+    /// The receiver has committed everything up to `place`. False for a duplicate acknowledgement.
     pub fn acknowledged(&mut self, place: Place, now: Instant) -> Result<bool, Incident> {
         if place.sequence <= self.acked.sequence {
             return Ok(false);
@@ -118,7 +118,7 @@ impl Sending {
     /// The receiver did not get `expected`: send again from there.
     pub fn missed(&mut self, expected: u64) -> Result<(), Incident> {
         if expected <= self.acked.sequence {
-            // Asked before an acknowledgement that has come meanwhile.
+            // A stale Nack: the document has been acknowledged since.
             return Ok(());
         }
         if expected > self.furthest + 1 {

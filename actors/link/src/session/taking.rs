@@ -1,4 +1,4 @@
-//! The lower node's side of datasets: when to store what has come.
+//! The lower node's side of datasets: decides when to commit received rows.
 //!
 //! A first load is stored chunk by chunk, so that it can be resumed where it broke off. A later change is collected and
 //! stored in one transaction, so that nobody sees half of it; if the line breaks meanwhile, what was collected stays in
@@ -12,14 +12,14 @@ use super::pace::CHUNKS_IN_FLIGHT_MAX;
 use crate::datasets::Change;
 use crate::frame::DatasetChunk;
 
-/// Rows of a change that is held in memory until it is whole, about 12 MiB of items.
+/// The most rows buffered while waiting for the end of a change: about 12 MiB of items.
 pub const COLLECTED_ROWS_MAX: usize = 50_000;
 
 #[derive(Clone, Debug, Default)]
 pub struct Taking {
     peer: String,
     of: BTreeMap<&'static str, Progress>,
-    /// In the order in which they came: the shell keeps them one after another.
+    /// Rows ready to commit, in order of arrival. The session commits one entry at a time.
     ready: VecDeque<Keep>,
 }
 
@@ -27,19 +27,19 @@ pub struct Taking {
 struct Progress {
     kept: u64,
     received: u64,
-    /// Up to where the other side was told that this node has received.
+    /// The version last acknowledged as received.
     receipted: u64,
-    /// Chunk by chunk, until a chunk says there is no more.
+    /// Commit every chunk separately, until one has no `more`.
     by_chunk: bool,
     /// Rows above `collected_from` that wait for the rest of their change.
     collected: Vec<Change>,
     collected_from: u64,
 }
 
-/// What a session leaves to the next one.
+/// Partly received changes that carry over to the next session.
 #[derive(Clone, Debug, Default)]
 pub struct Left {
-    /// The database above from which it came: it is of no use with another one.
+    /// The incarnation of the database that sent them. They are useless with any other.
     from: u64,
     of: BTreeMap<&'static str, Progress>,
 }
@@ -62,7 +62,7 @@ impl Left {
     }
 }
 
-/// Rows to be kept in one transaction.
+/// Rows to commit in one transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Keep {
     pub dataset: &'static str,
@@ -79,8 +79,8 @@ pub struct Have {
 }
 
 impl Taking {
-    /// `versions` is what the database has, `left` what the session before it had collected, `from` the incarnation of the
-    /// node above.
+    /// `versions` is what the database has, `left` what the session before it had collected, `from` the incarnation of
+    /// the node above.
     pub fn new(
         peer: &str,
         from: u64,
@@ -91,12 +91,12 @@ impl Taking {
         Taking { peer: peer.to_owned(), of: of.collect(), ready: VecDeque::new() }
     }
 
-    /// What is on its way, for the next session.
+    /// Hand the unfinished changes over to the next session.
     pub fn left(self, from: u64) -> Left {
         Left { from, of: self.of }
     }
 
-    /// What to ask for of a dataset, at the beginning.
+    /// The initial request for a dataset.
     pub fn wish(&self, dataset: &'static str) -> Option<Have> {
         let Progress { kept, received, .. } = *self.of.get(dataset)?;
         Some(Have { dataset, kept, received })
@@ -113,7 +113,7 @@ impl Taking {
         self.of.keys().copied().find(|dataset| *dataset == name)
     }
 
-    /// A chunk came. The receipt, if it goes at once: what is kept chunk by chunk is receipted when it is kept.
+    /// Handle a chunk. Returns its acknowledgement if it is only buffered; otherwise that follows the commit.
     pub fn chunk(&mut self, chunk: DatasetChunk) -> Result<Option<Have>, Incident> {
         let protocol = |what: String| Incident::Protocol { whose: self.peer.clone(), what };
         let Some(dataset) = self.named(&chunk.dataset) else {
@@ -144,12 +144,12 @@ impl Taking {
         Ok(Some(Have { dataset, kept: progress.kept, received: progress.received }))
     }
 
-    /// The next rows to keep; [`Taking::kept`] follows.
+    /// The next rows to commit. Call [`Taking::kept`] afterwards.
     pub fn next_keep(&mut self) -> Option<Keep> {
         self.ready.pop_front()
     }
 
-    /// It is in the database: the receipt for it.
+    /// Record a commit and return its acknowledgement.
     pub fn kept(&mut self, dataset: &'static str, upto: u64) -> Have {
         let progress = self.of.entry(dataset).or_default();
         progress.kept = upto;

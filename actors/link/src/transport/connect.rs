@@ -1,4 +1,5 @@
-//! A connection to a node above, by an address such as `wss://hq.example.com:7700`: TCP, and TLS wherever others could listen.
+//! A connection to a node above, by an address such as `wss://hq.example.com:7700`: TCP, and TLS wherever others could
+//! listen.
 
 use std::io;
 use std::net::SocketAddr;
@@ -14,10 +15,10 @@ use tokio_tungstenite::tungstenite::http::Uri;
 use super::DialError;
 use super::tls::{self, Pin};
 
-/// Time limit for all addresses of a name together; what is left of the time for a handshake is for TLS.
+/// The connect timeout, shared among all addresses of a host. The rest of the dial timeout is left for TLS.
 const ADDRESSES_WITHIN: Duration = Duration::from_secs(12);
 
-/// Bytes both ways, encrypted or not.
+/// A byte stream, with or without TLS.
 pub(crate) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
@@ -40,7 +41,7 @@ pub(super) fn is_near(address: SocketAddr) -> bool {
     address.ip().to_canonical().is_loopback()
 }
 
-/// Dial `url`. `pin`: who must answer there, if the line is encrypted.
+/// Dial `url`. With TLS, `pin` is the authority that must have certified the server.
 pub(crate) async fn connect(url: &str, pin: Option<Pin>, allow_plain: bool) -> Result<Box<dyn Stream>, DialError> {
     let (encrypted, host, port) = parts(url)?;
     let found = tokio::net::lookup_host((host.as_str(), port)).await.map(Iterator::collect::<Vec<_>>);
@@ -59,7 +60,7 @@ pub(crate) async fn connect(url: &str, pin: Option<Pin>, allow_plain: bool) -> R
     }
     let Some(pin) = pin else {
         let hint = "this node has no authority to trust: enrol it with `store-node enrol`";
-        return Err(DialError(format!("{url} is not dialled: {hint}")));
+        return Err(DialError(format!("cannot connect to {url}: {hint}")));
     };
     let config = tls::client(pin).map_err(|error| DialError(format!("TLS cannot be used: {error}")))?;
     let name = ServerName::try_from(tls::SERVER_NAME).map_err(|error| DialError(error.to_string()))?;

@@ -1,5 +1,5 @@
-//! Frames within a process: several nodes in one, each on its own thread, and tests. A place can be taken down and up
-//! again, as a dead node is.
+//! An in-process transport, for tests and for several nodes in one process, each on its own thread. An endpoint can be
+//! taken down and brought back to simulate a dead node.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -26,7 +26,7 @@ fn pair_until(cut: CancellationToken) -> (Duplex, Duplex) {
     )
 }
 
-/// The network of one process: names and who takes connections there. Cheap to clone, usable on every thread.
+/// The network of one process: maps names to acceptors. Cheap to clone, usable on every thread.
 #[derive(Clone, Debug, Default)]
 pub struct MemoryHub {
     places: Arc<Mutex<HashMap<String, Place>>>,
@@ -43,7 +43,7 @@ impl MemoryHub {
         MemoryHub::default()
     }
 
-    /// From now on `name` can be reached; who took connections there before is cut off.
+    /// Make `name` reachable. Connections to its previous acceptor are cut.
     pub fn up(&self, name: &str, acceptor: Acceptor) {
         let place = Place { acceptor, cut: CancellationToken::new() };
         let before = self.lock().insert(name.to_owned(), place);
@@ -60,7 +60,7 @@ impl MemoryHub {
         }
     }
 
-    /// The way to `name`, up or not.
+    /// A dialler for `name`, which need not be up yet.
     pub fn way_to(&self, name: &str) -> MemoryDial {
         MemoryDial { hub: self.clone(), name: name.to_owned() }
     }

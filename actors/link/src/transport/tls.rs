@@ -1,6 +1,6 @@
 //! TLS of links: certificates of our own authorities on both ends, with rustls and ring.
 //!
-//! A lower node trusts the authority that it was enrolled with and no other, whatever the machine it dials is called. A
+//! A lower node trusts the authority that it was enrolled with and no other, and does not check the host name. A
 //! listener may have a second certificate for people's browsers: nodes ask for theirs by a separate name.
 
 use std::path::{Path, PathBuf};
@@ -18,25 +18,25 @@ use crate::gate::Gate;
 use crate::trust::TrustError;
 use crate::trust::certificate::{self, Usage};
 
-/// What nodes ask a listener for.
+/// The server name (SNI) that nodes send.
 pub(super) const SERVER_NAME: &str = "link.openstore.internal";
 
 /// Which authority a listener must be certified by.
 #[derive(Clone, Debug)]
 pub(crate) enum Pin {
     Trusted(Vec<CertificateDer<'static>>),
-    /// Of a node that is being enrolled.
+    /// During enrolment only the authority's fingerprint is known.
     Fingerprint([u8; 16]),
 }
 
-/// Certificate and key of a listener for people, in PEM files.
+/// The certificate and key for browsers, in PEM files.
 #[derive(Clone, Debug)]
 pub struct PeopleFiles {
     pub certificate: PathBuf,
     pub key: PathBuf,
 }
 
-/// What a listener of the node behind `gate` shows.
+/// The TLS server configuration of the node that owns `gate`.
 pub fn server(gate: &Gate, people: Option<&PeopleFiles>) -> Result<ServerConfig, TrustError> {
     let provider = Arc::new(ring::default_provider());
     let (chain, key) = gate.authority().listener(gate.me())?;

@@ -1,7 +1,7 @@
 //! Frames over WebSocket: one binary message is one frame. The lower node dials, so that it may sit behind NAT.
 //!
-//! Each direction has a task of its own between the socket and a bounded queue: a peer that sends too fast waits in TCP,
-//! one that does not read for [`WRITE_WITHIN`] is closed. Fragments are refused: a frame fits one message.
+//! Each direction has a task of its own between the socket and a bounded queue: a peer that sends too fast is held back
+//! by TCP, one that does not read for [`WRITE_WITHIN`] is closed. Fragments are refused: a frame fits one message.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,11 +23,11 @@ use super::{Accept, Acceptor, Dial, DialError, Duplex, QUEUE_FRAMES_MAX};
 use crate::frame::FRAME_BYTES_MAX;
 use crate::trust::credentials::Credentials;
 
-/// Where the upper node takes connections.
+/// The WebSocket endpoint of the upper node.
 pub const PATH: &str = "/link";
-/// A peer that takes nothing for this long is not reading.
+/// A write that blocks for this long means that the peer has stopped reading.
 const WRITE_WITHIN: Duration = Duration::from_secs(10);
-/// A server that is there answers sooner, even over a satellite.
+/// Enough for a live server, even over a satellite link.
 const CONNECT_WITHIN: Duration = Duration::from_secs(15);
 
 type Socket = WebSocketStream<Box<dyn Stream>>;
@@ -110,7 +110,7 @@ fn client(socket: Socket) -> Duplex {
             };
             match timeout(WRITE_WITHIN, sink.send(Message::Binary(frame.into()))).await {
                 Ok(Ok(())) => {}
-                // It hung up. What it said before is still read, because that says why.
+                // The peer hung up. Leave the reader running, because the last frames say why.
                 Ok(Err(_)) => return,
                 Err(_) => break,
             }
@@ -131,7 +131,7 @@ fn client(socket: Socket) -> Duplex {
                     }
                 }
                 Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
-                // What was read before waits in the queue; the session takes it and then sees the end.
+                // The session drains the frames already queued before it sees the close.
                 Some(Ok(_)) | None => return,
                 Some(Err(error)) => {
                     tracing::debug!(error = %error, "the connection to the node above broke");
@@ -158,7 +158,7 @@ async fn accept(
     let (duplex, outgoing, incoming, cut) = queues(near);
     let from = request.peer_addr().map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
     if let Err(refused) = acceptor.tell(Accept { duplex, from }) {
-        tracing::warn!(error = %refused, "a connection from below was not taken");
+        tracing::warn!(error = %refused, "cannot accept a connection from below");
         return Ok(HttpResponse::ServiceUnavailable().body("the node does not take links just now"));
     }
     actix_web::rt::spawn(server_writing(session, outgoing, cut.clone()));
@@ -175,7 +175,7 @@ async fn server_writing(mut session: actix_ws::Session, mut outgoing: mpsc::Rece
         let Some(frame) = frame else { break };
         match timeout(WRITE_WITHIN, session.binary(Bytes::from(frame))).await {
             Ok(Ok(())) => {}
-            // It hung up. What it said before is still read, because that says why.
+            // The peer hung up. Leave the reader running, because the last frames say why.
             Ok(Err(_)) => return,
             Err(_) => {
                 cut.cancel();
@@ -209,7 +209,7 @@ async fn server_reading(mut stream: actix_ws::MessageStream, incoming: mpsc::Sen
     }
 }
 
-/// False when nobody takes frames any more. While the session is busy this waits, and with it the peer.
+/// False once the session has ended. Waits while the session is busy, which applies backpressure to the peer.
 async fn pass_on(incoming: &mpsc::Sender<Vec<u8>>, frame: Vec<u8>, cut: &CancellationToken) -> bool {
     tokio::select! {
         () = cut.cancelled() => false,

@@ -1,8 +1,8 @@
 //! The authority of an upper node: a key that certifies the nodes below, and the upper node itself.
 //!
-//! One file holds its key and all certificates, so that a change of the key is atomic. After a change the certificates
-//! of the previous authority are still valid, and its last act was to sign the new one: so nodes that know only the old
-//! authority can verify the new one. The old key is gone then.
+//! One file holds its key and all certificates, so that a change of the key is atomic. After a key rotation the
+//! previous authority's certificates stay valid, and it cross-signs the new authority so that nodes that know only the
+//! old one can verify it. The old key is then deleted.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -33,11 +33,11 @@ pub struct Authority {
     key: KeyPair,
     /// Its own certificate, then those of older authorities that are still trusted.
     trusted: Vec<CertificateDer<'static>>,
-    /// The newest signed by the one before, that signed by the one before it, and so on.
+    /// Cross-certificates, newest first: each authority signed by its predecessor.
     bridge: Vec<CertificateDer<'static>>,
 }
 
-/// What an upper node shows on every line: made at each start, and kept only in memory.
+/// The key and chain that an upper node presents on every connection. Generated at each start and never stored.
 #[derive(Debug)]
 pub(crate) struct UpperProof {
     pub(crate) key: NodeKey,
@@ -126,7 +126,7 @@ impl Authority {
         Ok(UpperProof { chain: self.chain(own.der()), key })
     }
 
-    /// The key and the certificates of a listener, of a kind that browsers know.
+    /// The TLS chain and key of a listener: P-256, which browsers support.
     pub(crate) fn listener(
         &self,
         me: &Peer,
@@ -166,7 +166,7 @@ fn params(peer: &Peer, usage: Usage) -> Result<CertificateParams, TrustError> {
     Ok(params)
 }
 
-/// Parameters with a common name and a random serial number, valid without end.
+/// Parameters with a common name and a random serial number, with no expiry.
 fn named(name: &str) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name = DistinguishedName::new();

@@ -17,9 +17,9 @@ use crate::apply::{Peer, PeerRole};
 /// The label of a certificate in PEM text.
 pub(super) const PEM_TAG: &str = "CERTIFICATE";
 const SCHEME: &str = "openstore://";
-/// What stays as it is in a name; letters of other languages are percent-encoded.
+/// Characters to percent-encode in a name: all but ASCII letters, digits and `/-_.`.
 const PLAIN: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'-').remove(b'_').remove(b'.');
-/// Nodes sign with Ed25519; authorities with P-256, which browsers know too.
+/// Nodes sign with Ed25519; authorities with P-256, which browsers support too.
 const ALGORITHMS: &[&dyn SignatureVerificationAlgorithm] = &[webpki::ring::ED25519, webpki::ring::ECDSA_P256_SHA256];
 /// The last second that a certificate can name, in the year 9999.
 const LAST_SECOND: u64 = 253_402_300_799;
@@ -34,12 +34,12 @@ pub fn all_in(text: &str) -> Vec<CertificateDer<'static>> {
     blocks.filter(|block| block.tag() == PEM_TAG).map(|block| CertificateDer::from(block.into_contents())).collect()
 }
 
-/// What a certificate is good for.
+/// A certificate's extended key usage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Usage {
-    /// To be dialled.
+    /// Server authentication.
     Upper,
-    /// To dial.
+    /// Client authentication.
     Lower,
 }
 
@@ -47,9 +47,9 @@ pub enum Usage {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shown {
     pub peer: Peer,
-    /// None for the key of a listener, which is of another kind.
+    /// `None` for a listener's key, which is not Ed25519.
     pub key: Option<PublicKey>,
-    /// Seconds since 1970 from which and until which it is valid.
+    /// The validity period, in Unix seconds.
     pub from_s: u64,
     pub until_s: u64,
 }
@@ -88,7 +88,8 @@ pub fn check(trusted: &[CertificateDer<'_>], chain: &[CertificateDer<'_>], usage
         let time = UnixTime::since_unix_epoch(Duration::from_secs(second));
         certificate.verify_for_usage(ALGORITHMS, &anchors, between, time, usage, None, None).err()
     };
-    // The verifier itself tells the dates when it checks long before and long after: so nothing else has to parse them.
+    // Verifying at the earliest and latest times yields the validity dates in the errors, so we need no parser for
+    // them.
     let from_s = match at(0) {
         Some(Error::CertNotValidYet { not_before, .. }) => not_before.as_secs(),
         _ => return Err(Doubt::Foreign),
@@ -118,7 +119,7 @@ pub fn fingerprint(authority: &CertificateDer<'_>) -> Option<[u8; 16]> {
     digest.first_chunk().copied()
 }
 
-/// Whether `certificate` is its authority's own.
+/// Whether `certificate` is self-issued.
 pub(super) fn is_own(certificate: &CertificateDer<'_>) -> bool {
     EndEntityCert::try_from(certificate).is_ok_and(|read| read.issuer() == read.subject())
 }

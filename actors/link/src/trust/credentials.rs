@@ -1,4 +1,4 @@
-//! What a lower node shows above: its key, its certificate, and the authorities that it trusts. One file, replaced as a
+//! A lower node's credentials: its key, its certificate, and the authorities that it trusts. One file, replaced as a
 //! whole when the certificate is renewed.
 
 use std::path::{Path, PathBuf};
@@ -22,7 +22,7 @@ pub struct Credentials {
     file: PathBuf,
     key: NodeKey,
     held: Mutex<Held>,
-    /// By how much the clock of the node above is ahead, as it said last.
+    /// How far ahead the upper node's clock was at the last handshake.
     ahead_ms: AtomicI64,
 }
 
@@ -34,7 +34,7 @@ struct Held {
 }
 
 impl Credentials {
-    /// What lies in `folder`; none for a node that was not enrolled.
+    /// Load the credentials from `folder`; `None` if the node is not enrolled.
     pub fn open(folder: &Path) -> Result<Option<Credentials>, TrustError> {
         let file = folder.join(FILE);
         let Some(text) = files::read(&file)? else { return Ok(None) };
@@ -44,7 +44,7 @@ impl Credentials {
         Ok(Some(Credentials { file, key, held: Mutex::new(held), ahead_ms: AtomicI64::new(0) }))
     }
 
-    /// Keep what a node above answered to the enrolment of `me`: its certificate first, then the authorities to trust.
+    /// Store the answer to the enrolment of `me`: its certificate first, then the authorities to trust.
     pub(crate) fn keep(
         folder: &Path,
         key: NodeKey,
@@ -61,7 +61,7 @@ impl Credentials {
         Ok(kept)
     }
 
-    /// Keep a new certificate for the same key.
+    /// Store a new certificate for the same key.
     pub(crate) fn renew(&self, answer: &str) -> Result<(), TrustError> {
         let fresh = Held::read(certificate::all_in(answer), &self.key)?;
         let mut held = self.lock();
@@ -94,13 +94,13 @@ impl Credentials {
         self.key.sign(text)
     }
 
-    /// The node above says what time it is; its clock is the one that counts.
+    /// Record the upper node's time, against which certificates are checked.
     pub(crate) fn set_time(&self, upper_ms: u64) {
         let ahead = i64::try_from(upper_ms).unwrap_or(i64::MAX).saturating_sub(Utc::now().timestamp_millis());
         self.ahead_ms.store(ahead, Ordering::Relaxed);
     }
 
-    /// Two thirds of the certificate's life are over.
+    /// Whether renewal is due: two thirds of the certificate's lifetime have passed.
     pub(crate) fn is_due(&self) -> bool {
         let Shown { from_s, until_s, .. } = self.lock().shown;
         self.upper_now_s() >= until_s.saturating_sub(until_s.saturating_sub(from_s) / 3)
@@ -121,7 +121,7 @@ impl Credentials {
     }
 
     fn lock(&self) -> MutexGuard<'_, Held> {
-        // What is held is replaced in one step: a panic elsewhere does not corrupt it.
+        // The value is replaced in one step, so a panic elsewhere cannot corrupt it.
         self.held.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -24,7 +24,7 @@ pub(super) fn replace(file: &Path, text: &str) -> Result<(), TrustError> {
     written.map_err(|source| TrustError::File { file: file.to_owned(), source })
 }
 
-/// Write `text` unless somebody else was first: then what is in the file counts.
+/// Create `file` with `text`. If it already exists, it is left as it is.
 pub(super) fn create(file: &Path, text: &str) -> Result<(), TrustError> {
     let written = beside(file, text).and_then(|fresh| {
         let linked = fs::hard_link(&fresh, file);

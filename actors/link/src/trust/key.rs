@@ -1,4 +1,4 @@
-//! The key of a node: Ed25519, made where it is used.
+//! The key of a node: Ed25519, generated on the node itself.
 
 use data_encoding::HEXLOWER;
 use rcgen::{KeyPair, PKCS_ED25519, PublicKeyData, SignatureAlgorithm, SigningKey};

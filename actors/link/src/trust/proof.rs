@@ -1,7 +1,7 @@
-//! The texts that are signed on a line. Pure functions; the bytes are specified in `deploy/PROTOCOL.md`.
+//! The texts that are signed in the handshake. Pure functions; the bytes are specified in `deploy/PROTOCOL.md`.
 //!
-//! Each text begins with its purpose and a zero byte, and contains a number from the other side that was never used
-//! before: so no signature is valid on another line, or for anything else.
+//! Each text begins with its purpose and a zero byte, and contains a fresh nonce from the other side, so a signature
+//! cannot be replayed on another connection or for another purpose.
 
 use data_encoding::HEXLOWER;
 use rustls::pki_types::CertificateDer;
@@ -15,7 +15,7 @@ const LOWER: &[u8] = b"openstore link 1\0";
 /// How the token field of a Hello begins if the node has a key instead: 32 random bytes in hexadecimal follow.
 const KEYED: &str = "key:";
 
-/// What is sent instead of a token: "I have a key", and a number for the upper node to sign.
+/// The token field of a node with a key: a marker, and a nonce for the upper node to sign.
 pub fn hello_token() -> String {
     format!("{KEYED}{}", HEXLOWER.encode(&rand::random::<[u8; 32]>()))
 }
@@ -30,7 +30,7 @@ pub fn upper_text(hello: &Hello, nonce: &[u8; 32], time_ms: u64) -> Result<Vec<u
     Ok([UPPER, said.as_slice(), nonce, &time_ms.to_le_bytes()].concat())
 }
 
-/// What the lower node signs in its Auth, for the upper node that has shown `upper`.
+/// What the lower node signs in its Auth. `upper` is the certificate that the upper node presented.
 pub fn lower_text(hello: &Hello, nonce: &[u8; 32], upper: &CertificateDer<'_>) -> Vec<u8> {
     let fingerprint = Sha256::digest(upper);
     let start = [LOWER, nonce, fingerprint.as_slice()].concat();

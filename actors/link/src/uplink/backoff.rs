@@ -1,11 +1,11 @@
-//! How long to wait before dialling again: decorrelated jitter, so that thousands of nodes which lost the same server do
-//! not come back in step.
+//! How long to wait before dialling again: decorrelated jitter, so that thousands of nodes which lost the same server
+//! do not come back in step.
 
 use std::time::Duration;
 
 use rand::{Rng, RngExt};
 
-/// A shorter session proves nothing: the other side may fail whenever it is asked for something.
+/// A shorter session does not count as stable: the peer may be failing on the first real request.
 const SETTLED_AFTER: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug)]

@@ -1,5 +1,5 @@
-//! Compares what the node above remembers of this one with what this one remembers: before anything is sent, a database
-//! that was restored from an older copy recovers what it lost.
+//! Compares this node's history with the cursor of the node above. A restored database recovers its lost documents
+//! before anything is sent.
 
 use super::Wiring;
 use super::session::{Stop, unexpected};
@@ -13,7 +13,7 @@ use crate::recovery::{self, BACKFILL_WITHIN, Recovery};
 use crate::session::Incident;
 use crate::session::meeting::{Own, Verdict};
 
-/// Find our own history in what the node above has, or recover what is missing of it here.
+/// Check that the two histories match, and recover any documents that are missing here.
 pub(super) async fn compare(
     wiring: &Wiring,
     line: &mut Line,

@@ -1,4 +1,4 @@
-//! A node with a key proves it to the node above, once that one has proved who it is, and keeps its certificate fresh.
+//! The lower node's side of mutual authentication, in which the upper node goes first, and certificate renewal.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -21,14 +21,14 @@ use crate::trust::{TrustError, proof};
 
 /// How often to check whether the certificate is due for renewal.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// A node above that could not renew need not be asked again sooner.
+/// The retry delay after a failed renewal.
 const AGAIN_AFTER: Duration = Duration::from_secs(60);
 
 /// Answer the Challenge that follows `hello`. With a certificate that has expired, the session only gets a new one.
 pub(super) async fn prove(credentials: &Credentials, line: &mut Line, hello: &Hello) -> Result<(), Stop> {
     let challenge = match line.frame().await? {
         Frame::Challenge(challenge) => challenge,
-        // A node that answers without a Challenge may be anybody.
+        // A node that skips the Challenge is unauthenticated.
         Frame::Welcome(_) => return Err(Stop::Unproven("it did not prove who it is".to_owned())),
         other => return Err(unexpected(&other)),
     };
@@ -46,7 +46,7 @@ pub(super) async fn prove(credentials: &Credentials, line: &mut Line, hello: &He
     Ok(())
 }
 
-/// The certificate of the node above, if it has signed what this node said, and may be above it.
+/// Verify the upper node's certificate, its role and its signature over our Hello. Returns the certificate.
 fn believe(
     credentials: &Credentials,
     hello: &Hello,
@@ -93,7 +93,7 @@ pub(super) async fn keep_fresh(
 async fn renew(credentials: &Credentials, asks: &mpsc::Sender<Ask>) -> Result<(), String> {
     let (answer, answered) = oneshot::channel();
     let ask = Ask { type_id: RENEW, body: Vec::new(), until: Instant::now() + ASK_WITHIN, answer };
-    asks.try_send(ask).map_err(|_| "too many questions wait".to_owned())?;
+    asks.try_send(ask).map_err(|_| "too many requests are queued".to_owned())?;
     match tokio::time::timeout(ASK_WITHIN, answered).await {
         Ok(Ok(Ok(body))) => take(credentials, body).map_err(|error| error.to_string()),
         Ok(Ok(Err(error))) => Err(error.to_string()),

@@ -1,4 +1,4 @@
-//! One connection to the node above, from Hello to its end: feeds the rules with frames and database results.
+//! One connection to the node above, from Hello to its end: feeds frames and database results to the state machines.
 
 mod mending;
 
@@ -31,12 +31,11 @@ use crate::trust::credentials::Credentials;
 use crate::trust::{TrustError, proof};
 use mending::Looked;
 
-/// How long the other side has to answer a Hello, Challenge and Auth included: four trips over a line of two seconds
-/// each.
+/// The timeout from Hello to Welcome, including Challenge and Auth: four one-way trips of two seconds each fit.
 const WELCOME_WITHIN: Duration = Duration::from_secs(20);
-/// The shortest time between two notes of what was acknowledged: each costs the disk a flush that receipts wait for.
+/// The minimum interval between saving acknowledgements. Each save costs an fsync, which delays receipts.
 const NOTE_EVERY: Duration = Duration::from_secs(1);
-/// Documents that are made within this time after others were sent go together: one note, one frame, one commit above.
+/// Documents created this soon after a send are batched: one note, one frame and one commit above.
 const GATHER: Duration = Duration::from_millis(50);
 
 /// How a session ended.
@@ -67,7 +66,7 @@ pub(super) enum Stop {
     NoWelcome,
     #[error("the node above has more than this database remembers: it is an old copy, and comes again as another")]
     OldCopy,
-    #[error("the node above did not send what was lost")]
+    #[error("the node above did not send the lost documents")]
     NoBackfill,
     #[error("the node above is not believed: {0}")]
     Unproven(String),
@@ -93,7 +92,7 @@ pub(super) async fn run(wiring: &Wiring, duplex: Duplex, status: &RefCell<Uplink
     let reason = match stop {
         Stop::Line(Ended::Bye { retry_after, sentence, .. }) => return End { sentence, retry_after, lived },
         Stop::Line(Ended::Closed | Ended::Dead(_)) | Stop::NoWelcome | Stop::NoBackfill => None,
-        // The other side may be anybody: it is told nothing.
+        // The peer is unauthenticated, so it gets no Bye.
         Stop::Unproven(_) | Stop::Trust(_) => {
             tracing::error!(sentence, "the link is refused");
             None
@@ -221,7 +220,7 @@ struct Session<'a> {
     read_from: Instant,
     keeping: Option<Work<(&'static str, u64)>>,
     noting: Option<Work<Place>>,
-    /// Acknowledged and noted in the outbox.
+    /// The last acknowledgement saved in the outbox.
     noted: Place,
     note_from: Instant,
     pending: HashMap<u64, oneshot::Sender<Result<Vec<u8>, RequestError>>>,
@@ -237,7 +236,7 @@ impl Session<'_> {
             self.start_jobs(line);
             let note_waits = self.noting.is_none() && self.noted != self.sending.acked();
             let gathers = self.reading.is_none() && self.unread && Instant::now() < self.read_from;
-            // Always in the same order; the line comes last, because a peer may keep it busy.
+            // Fixed priority. The connection comes last, so that a busy peer cannot starve the rest.
             let step = tokio::select! {
                 biased;
                 read = done(&mut self.reading) => self.read(line, read),
@@ -276,8 +275,7 @@ impl Session<'_> {
                 async move {
                     let read =
                         outbox::after(&database.reader, room.after, archived, room.documents, room.bytes).await?;
-                    // A node that has heard of a document must never meet an old copy of this database that does not
-                    // know that it is one.
+                    // Write the note before sending, so that a restore to before any sent document is always detected.
                     if let Some(last) = read.documents.last() {
                         note.reach(&database, last.place, read.is_all).await;
                     }
@@ -341,7 +339,7 @@ impl Session<'_> {
         let Read { documents, is_all } = read?;
         let Some(first) = documents.first() else { return Ok(()) };
         if first.place.sequence != self.sending.sent() + 1 {
-            // The other side asked for earlier ones while these were read.
+            // A Nack rewound the position during the read.
             self.unread = true;
             return Ok(());
         }
@@ -390,7 +388,7 @@ impl Session<'_> {
             ReplyStatus::TooLate => Err(RequestError::Deadline),
             ReplyStatus::Refused => Err(RequestError::Refused(String::from_utf8_lossy(&reply.body).into_owned())),
         };
-        // The asker may have given up meanwhile.
+        // The caller may have given up meanwhile.
         asker.send(answer).ok();
     }
 

@@ -1,4 +1,4 @@
-//! What an operator and a test see of the way up.
+//! The status of the uplink, for operators and tests.
 
 use std::collections::BTreeMap;
 
@@ -13,13 +13,13 @@ pub struct UplinkStatus {
     /// False while the line is cut on purpose.
     pub line_up: bool,
     pub to: String,
-    /// Who answers there, once it has.
+    /// The peer's name, known after the first connection.
     pub peer: Option<String>,
     /// Since when it has been connected, or disconnected.
     pub since_ms: Option<i64>,
     /// Sessions since the start of this actor.
     pub sessions: u64,
-    /// Why there is no line, or why there was none the last time.
+    /// Why the last connection or attempt failed.
     pub last_error: Option<String>,
     /// The last wait before redialling.
     pub waits_ms: Option<u64>,
@@ -27,7 +27,7 @@ pub struct UplinkStatus {
     pub acked: u64,
     /// The number the next document gets.
     pub next: u64,
-    /// Made here and not committed above.
+    /// Documents not yet committed above.
     pub lag: u64,
     pub oldest_unsent_ms: Option<i64>,
     pub oldest_unsent_age_ms: Option<i64>,
@@ -39,9 +39,9 @@ pub struct UplinkStatus {
     pub parked: u64,
     /// Versions in this database.
     pub datasets: BTreeMap<&'static str, u64>,
-    /// When rows of a dataset were last kept.
+    /// When dataset rows were last committed.
     pub dataset_kept_ms: Option<i64>,
-    /// Rows that differed from those above and have been mended, since the start of this actor.
+    /// Rows repaired since this actor started.
     pub mended: u64,
 }
 

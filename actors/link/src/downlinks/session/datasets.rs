@@ -1,4 +1,4 @@
-//! Datasets of one session: chunks as the line carries them, comparisons when they are due, and rows that are mended.
+//! The dataset side of a session: sends chunks at the connection's pace, runs comparisons and sends repairs.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -27,28 +27,28 @@ use crate::session::taking::COLLECTED_ROWS_MAX;
 /// The smallest that a row can be in a chunk: it limits how many rows are read to fill one.
 const ROW_BYTES_LEAST: usize = 64;
 
-/// The least bytes of a frame in which wrong buckets are sent again, even on a line whose pace is not known yet.
+/// The minimum size budget for resending mismatched buckets, even before the connection's speed is known.
 const MEND_BYTES_MIN: usize = 16 * 1024;
 
-/// What a session knows of the datasets it gives.
+/// A session's state for the datasets it serves.
 pub(super) struct Given {
     pub(super) giving: Giving,
     reading: Option<Work<Happened>>,
     comparing: Comparing,
-    /// Things to look up, one after another.
+    /// Queued database jobs, run one at a time.
     to_do: VecDeque<Work<Happened>>,
     looking: Option<Work<Happened>>,
-    /// Rows of wrong buckets that wait for room on the line.
+    /// Rows of mismatched buckets, waiting for room in the send queue.
     anew: VecDeque<Anew>,
     compare_at: Instant,
-    /// What is asked for from now on is compared as well.
+    /// A comparison has started, so datasets requested later are compared too.
     begun: bool,
     generation: u64,
 }
 
-/// What [`Given::next`] has to say.
+/// An event from [`Given::next`].
 pub(super) enum Happened {
-    /// Rows above a version were read, and this was wanted.
+    /// The rows that were read for this chunk.
     Read(Wanted, Vec<Change>),
     Sums(&'static str, Option<At<Arc<Sums>>>),
     Wrong {
@@ -144,7 +144,7 @@ impl Given {
 }
 
 impl Session<'_> {
-    /// Datasets have changed here, or rows of them without a version.
+    /// Handle new dataset versions, or a new generation (rows changed without a new version).
     pub(super) fn heads(&mut self, heads: &Heads) -> Result<(), Stop> {
         let given = &mut self.given;
         if given.generation != heads.generation {
@@ -168,7 +168,7 @@ impl Session<'_> {
 
     pub(super) fn have(&mut self, have: DatasetHave) -> Result<(), Stop> {
         let Some(dataset) = self.known(&have.dataset) else {
-            tracing::warn!(peer = self.peer.name, dataset = have.dataset, "an unknown dataset is asked for");
+            tracing::warn!(peer = self.peer.name, dataset = have.dataset, "the peer requested an unknown dataset");
             return Ok(());
         };
         let is_new = !self.given.giving.asked().any(|asked| asked == dataset);
@@ -210,7 +210,7 @@ impl Session<'_> {
         };
         self.compared();
         let Some(text) = text else { return Ok(()) };
-        tracing::error!(peer = self.peer.name, dataset, version, text, "a dataset differed below");
+        tracing::error!(peer = self.peer.name, dataset, version, text, "the peer's copy of a dataset differed");
         self.show_mended(u64::from(mended));
         self.note(incidents::DATASET_MENDED, format!("{dataset} {version}"), text);
         Ok(())
@@ -255,7 +255,7 @@ impl Session<'_> {
         });
         let count = fitting.count().max(1).min(read);
         rows.truncate(count);
-        // No row has the last versions any more, and the peer must know that it has everything.
+        // If no row carries the latest versions any more, an empty chunk tells the peer that it is up to date.
         let (upto, more) = (rows.last().map_or(head, |last| last.version), count < read);
         if upto <= after {
             return Ok(());
@@ -305,7 +305,7 @@ impl Session<'_> {
     fn found(&mut self, dataset: &'static str, version: u64, round: u32, found: Option<Found>) {
         let Some(Found { sums, buckets, rows }) = found else { return self.given.comparing.moved(dataset) };
         if rows.len() > COLLECTED_ROWS_MAX {
-            tracing::error!(dataset, rows = rows.len(), "a bucket has too many rows to be mended");
+            tracing::error!(dataset, rows = rows.len(), "a bucket has too many rows to repair");
             return self.given.comparing.give_up(dataset);
         }
         if !self.given.comparing.gives(dataset, version, round, &sums) {

@@ -1,4 +1,4 @@
-//! Datasets of this node compared with those above, and rows that are mended.
+//! Runs the database jobs that compare this node's datasets with those above and repair them.
 
 use std::sync::Arc;
 
@@ -50,7 +50,7 @@ impl Session<'_> {
             }
             Looked::Mended(dataset, round, mended) => {
                 if let Some(mended) = mended.as_ref().filter(|mended| mended.rows() > 0) {
-                    tracing::error!(dataset, rows = %mended, "rows differed from those above and have been mended");
+                    tracing::error!(dataset, rows = %mended, "repaired rows that differed from the node above");
                     self.status.borrow_mut().mended += mended.rows();
                     self.wiring.datasets_bell.ring();
                 }
