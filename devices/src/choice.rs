@@ -1,19 +1,19 @@
-//! The protocol of a device, as settings choose it: by name.
+//! Choosing a device's protocol by its name in the settings.
 
 use std::fmt;
 use std::str::FromStr;
 
 /// A protocol that one kind of device speaks.
 pub trait Protocol: Sized + 'static {
-    /// The kind of device, as a refusal names it.
+    /// The kind of device, for error messages.
     const DEVICE: &'static str;
 
-    /// The usual one first.
+    /// The first one is the default.
     fn all() -> &'static [Self];
     fn name(&self) -> &'static str;
 }
 
-/// The protocol that was chosen, or the usual one.
+/// The chosen protocol, or the default.
 pub struct Chosen<P: 'static>(pub &'static P);
 
 impl<P> Clone for Chosen<P> {

@@ -25,7 +25,7 @@ pub trait CustomerDisplay: Send {
 
 /// A protocol that the till can be set to.
 pub struct DisplayProtocol {
-    /// The word in the settings.
+    /// Its name in the settings.
     pub name: &'static str,
     pub driver: fn(Connector) -> Box<dyn CustomerDisplay>,
 }

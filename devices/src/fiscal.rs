@@ -1,7 +1,7 @@
-//! Fiscal registrars: what a till asks of one, and the list of the protocols that are spoken.
+//! Fiscal registrars: what a till asks of one, and the list of supported protocols.
 //!
-//! Invariants: [`FiscalDevice::register`] makes at most one fiscal document. When its outcome is not known it answers
-//! [`FiscalError::NoAnswer`] and the caller looks with [`FiscalDevice::state`] and [`FiscalDevice::find_document`]
+//! Invariants: [`FiscalDevice::register`] makes at most one fiscal document. When its outcome is not known it returns
+//! [`FiscalError::NoAnswer`] and the caller checks with [`FiscalDevice::state`] and [`FiscalDevice::find_document`]
 //! before it registers anything again. Any other error means that no document was made.
 //!
 //! To add a protocol: write its driver and, beside it, its emulator, and add it to [`all`]. The emulator implements
@@ -35,8 +35,8 @@ pub use details::FiscalDetails;
 pub use marks::{LineMark, MarkCheck, SalePermission};
 pub use settings::{FiscalSettings, Login, NotTaxSystem, TaxSystem};
 
-/// One line of a fiscal receipt, with the price on the shelf. The amount is the truth: after discounts it may differ from price x
-/// quantity.
+/// One line of a fiscal receipt. `price` is the shelf price; `amount` is authoritative, and after discounts may differ
+/// from price x quantity.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FiscalLine {
     pub name: String,
@@ -142,16 +142,16 @@ pub struct FiscalTotals {
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FiscalError {
-    /// The command was sent and its outcome is not known: look before registering again.
+    /// The command was sent and its outcome is unknown: check the device before registering again.
     #[error("the fiscal device did not answer to \"{command}\": check its last document before trying again")]
     NoAnswer { command: &'static str },
     /// The device could not be reached; nothing that changes it was sent.
     #[error("the fiscal device is not reachable ({reason}): check its power and cable")]
     Offline { reason: String },
-    /// The device said no; no document was made. The text names the code as the makers of the device write it.
+    /// The device rejected the command; no document was made. The text gives the code in the vendor's notation.
     #[error("the fiscal device refuses: {text}")]
     Refused { code: u16, text: String },
-    /// The device or the request does not keep the protocol; no document was made.
+    /// The device or the request violates the protocol; no document was made.
     #[error("the fiscal device cannot do this: {what}")]
     Protocol { what: String },
 }
@@ -174,13 +174,14 @@ pub trait FiscalDevice: Send {
 
     fn open_shift<'a>(&'a mut self, operator: &'a str) -> BoxFuture<'a, Result<FiscalSign, FiscalError>>;
 
-    /// Make one whole fiscal document. Refused half-way, the begun document is cancelled before the answer.
+    /// Make one complete fiscal document. If the device refuses half-way, the open document is cancelled before
+    /// returning.
     fn register<'a>(&'a mut self, receipt: &'a FiscalReceipt) -> BoxFuture<'a, Result<FiscalSign, FiscalError>>;
 
     /// The document with this number, if the storage has it.
     fn find_document(&mut self, number: u32) -> BoxFuture<'_, Result<Option<FiscalDocument>, FiscalError>>;
 
-    /// Cancel the begun document; fine when there is none.
+    /// Cancel the open document, if there is one.
     fn cancel_document(&mut self) -> BoxFuture<'_, Result<(), FiscalError>>;
 
     fn close_shift<'a>(&'a mut self, operator: &'a str) -> BoxFuture<'a, Result<FiscalSign, FiscalError>>;
@@ -198,12 +199,13 @@ pub trait FiscalDevice: Send {
     /// Print plain text that is not part of a fiscal document.
     fn print_text<'a>(&'a mut self, lines: &'a [String]) -> BoxFuture<'a, Result<(), FiscalError>>;
 
-    /// The last document was made, but the paper ran out while it was being printed. The rest is printed before the next document.
+    /// The last document was made, but the paper ran out while it was being printed. The rest is printed before the
+    /// next document.
     fn is_unprinted(&self) -> bool {
         false
     }
 
-    /// Check the code of a unit that is to be sold or to come back. One that is refused is not kept for the receipt.
+    /// Check the marking code of a unit to be sold or returned. A rejected code is not kept for the receipt.
     fn check_mark<'a>(
         &'a mut self,
         _kind: FiscalKind,
@@ -222,7 +224,7 @@ pub trait FiscalDevice: Send {
     }
 }
 
-/// The answer of a driver that lacks something.
+/// The error for an operation that a driver does not support.
 fn cannot<'a, T: Send + 'a>(what: &'static str) -> BoxFuture<'a, Result<T, FiscalError>> {
     Box::pin(async move { Err(FiscalError::Protocol { what: format!("its driver does not {what}") }) })
 }

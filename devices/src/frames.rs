@@ -1,17 +1,17 @@
 //! A stream of bytes cut into frames, for every protocol that has them. Pure: never panics and keeps at most one
 //! unfinished frame.
 
-/// What the bytes at the beginning of a stream are.
+/// The result of decoding the start of the buffer.
 pub(crate) enum Step<I> {
-    /// This many of them do not begin anything.
+    /// Skip this many bytes, which start no frame.
     Skip(usize),
-    /// A frame whose end has not come yet.
+    /// The frame is incomplete.
     Wait,
-    /// What this many of them say.
+    /// An item, and the number of bytes it consumed.
     Item(I, usize),
 }
 
-/// A decoder: the protocol is a pure function that looks at the beginning of the stream, again and again.
+/// An incremental decoder, which repeatedly applies a protocol's pure `step` function to the start of the buffer.
 #[derive(Debug)]
 pub struct Frames<I> {
     step: fn(&[u8]) -> Step<I>,
@@ -50,7 +50,7 @@ impl<I> Frames<I> {
         }
     }
 
-    /// A frame whose end has not come, after everything else was taken out.
+    /// The unconsumed bytes: an incomplete frame, once all items have been taken.
     pub(crate) fn rest(&self) -> &[u8] {
         &self.bytes[self.at..]
     }
@@ -60,7 +60,7 @@ impl<I> Frames<I> {
         !self.rest().is_empty()
     }
 
-    /// Bytes that did not begin anything, since the decoder was cleared.
+    /// Bytes skipped since the decoder was cleared.
     pub(crate) fn skipped(&self) -> usize {
         self.skipped
     }

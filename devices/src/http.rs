@@ -1,10 +1,9 @@
-//! HTTP/1.1 as bytes, for devices that speak it and for control ports: messages from bytes and bytes from messages.
-//! Pure.
+//! An HTTP/1.1 codec for devices and control ports. Pure.
 //!
 //! Only as much as they need: one request per connection, and a body that has a stated length, comes in chunks, or ends
 //! with the connection.
 //!
-//! Must never: let the other side decide how much is kept. A head or a body beyond its limit is noise.
+//! Must never: let the other side decide how much is buffered. A head or a body beyond its limit is noise.
 
 use std::borrow::Cow;
 
@@ -18,7 +17,7 @@ pub enum Read<T> {
     Whole(T),
     /// More bytes are needed.
     Part,
-    /// This can never become a message.
+    /// Malformed or too large.
     Noise,
 }
 
@@ -26,7 +25,7 @@ pub enum Read<T> {
 pub struct Request<'a> {
     pub method: &'a str,
     pub path: &'a str,
-    /// The value of that header; empty without it.
+    /// The `Authorization` header; empty if absent.
     pub authorization: &'a [u8],
     pub body: &'a [u8],
 }
@@ -85,7 +84,7 @@ pub fn read_response(bytes: &[u8], is_ended: bool, body_bytes_max: usize) -> Rea
         let Some(status) = head.code else { return Read::Noise };
         let rest = &bytes[length..];
         if (100..200).contains(&status) {
-            // Only says that the answer itself follows.
+            // An interim response; the final one follows.
             bytes = rest;
             continue;
         }
@@ -102,14 +101,14 @@ pub fn read_response(bytes: &[u8], is_ended: bool, body_bytes_max: usize) -> Rea
         };
         return match body {
             Some(body) => Read::Whole(Response { status, body }),
-            // Chunks may be so small that their heads are most of what comes.
+            // Limit the raw size too: with tiny chunks, most of the input is chunk headers.
             None if rest.len() > body_bytes_max => Read::Noise,
             None => part,
         };
     }
 }
 
-/// None: the headers contradict themselves.
+/// `None` for an unsupported transfer encoding or a malformed length.
 fn length_of_body(headers: &[httparse::Header<'_>]) -> Option<Length> {
     let mut length = Length::ToTheEnd;
     for header in headers {
@@ -150,8 +149,8 @@ fn read_chunks(bytes: &[u8], body_bytes_max: usize) -> Read<Vec<u8>> {
     }
 }
 
-/// A request that does not name the address of the device, because the line may not be a network; with additional
-/// headers, if any, each with its line end.
+/// Append a request. `Host` is a placeholder, because the port may not be a network connection. `more` holds extra
+/// headers, each ending in CRLF.
 pub(crate) fn put_request(method: &str, path: &str, more: &str, body: &[u8], out: &mut Vec<u8>) {
     let head = format!(
         "{method} {path} HTTP/1.1\r\nHost: device\r\nContent-Type: application/json; charset=utf-8\r\n\
@@ -162,7 +161,7 @@ pub(crate) fn put_request(method: &str, path: &str, more: &str, body: &[u8], out
     out.extend_from_slice(body);
 }
 
-/// A response, with additional headers, if any, each with its line end.
+/// Append a response. `more` holds extra headers, each ending in CRLF.
 pub(crate) fn put_response(status: &str, content_type: &str, more: &str, body: &[u8], out: &mut Vec<u8>) {
     let head = format!(
         "HTTP/1.1 {status}\r\nContent-Type: {content_type}\r\nContent-Length: {}\r\nCache-Control: no-store\r\n\

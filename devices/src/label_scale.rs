@@ -34,7 +34,7 @@ use shtrih_print::ShtrihPrint;
 pub use item::{Abilities, BarcodeValue, ItemUnit, PrefixRule, ScaleItem, ScaleItemRefusal};
 pub use link::Timing;
 
-/// How the bytes of a protocol travel, if it has more than one way.
+/// The transport, for protocols that support several.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wire {
     Datagram,
@@ -42,14 +42,14 @@ pub enum Wire {
     Tcp,
 }
 
-/// What a scale reports about itself; nothing where its protocol is silent.
+/// What a scale reports about itself. Fields that its protocol lacks are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LabelScaleStatus {
     pub model: String,
     /// Articles in memory.
     pub items: Option<usize>,
     pub clock: Option<NaiveDateTime>,
-    /// There is tape to print on.
+    /// Label stock is loaded.
     pub paper: Option<bool>,
     /// Somebody is in its menu, or it is clearing its memory.
     pub busy: bool,
@@ -61,7 +61,7 @@ pub struct ScaleTotal {
     pub plu: u32,
     /// In kilograms or pieces, as the article is sold.
     pub quantity: Quantity,
-    /// Nothing if the scale keeps no sums of money.
+    /// `None` if the scale does not total money.
     pub sum: Option<Money>,
     pub labels: u32,
 }
@@ -88,7 +88,7 @@ pub enum LabelScaleError {
     Unfit { plu: u32, refusal: ScaleItemRefusal },
 }
 
-/// A call that stopped inside its list.
+/// A call that failed part-way through its list.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{done} done, then: {cause}")]
 pub struct Halted {
@@ -97,10 +97,10 @@ pub struct Halted {
     pub cause: LabelScaleError,
 }
 
-/// A label-printing scale. One call at a time; a call may reopen a lost port by itself. A call that the protocol has no
-/// means for returns [`LabelScaleError::NotSupported`].
+/// A label-printing scale. One call at a time; a call may reopen a lost port by itself. A call that the protocol does
+/// not support returns [`LabelScaleError::NotSupported`].
 pub trait LabelScale: Send {
-    /// What it can keep and do; the sizes of its tables are known more exactly after [`LabelScale::status`].
+    /// Its limits and features. Table sizes are more accurate after [`LabelScale::status`].
     fn abilities(&self) -> Abilities;
 
     /// What [`LabelScale::read_back`] returns once the scale has this article: a protocol may not carry every field.
@@ -174,7 +174,7 @@ pub trait LabelScale: Send {
 /// The settings of one scale, apart from its address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LabelScaleSetup {
-    /// Four digits in ASCII, where the protocol has a password; nothing means the factory setting.
+    /// Four digits in ASCII, where the protocol has a password; `None` means the factory setting.
     pub password: Option<[u8; 4]>,
     /// The first two digits of printed barcodes, where a driver sets them.
     pub weight_prefix: u8,
@@ -200,13 +200,13 @@ impl Default for LabelScaleSetup {
 #[derive(derive_more::Debug)]
 #[debug("LabelScaleProtocol({name:?})")]
 pub struct LabelScaleProtocol {
-    /// The word in the settings.
+    /// Its name in the settings.
     pub name: &'static str,
     pub title: &'static str,
     /// The address in the factory settings.
     pub address: &'static str,
     pub driver: fn(Connector, LabelScaleSetup) -> Box<dyn LabelScale>,
-    /// The memory of a simulated scale that speaks it.
+    /// Creates the protocol-specific part of a simulated scale.
     pub(crate) emulator: fn() -> Box<dyn Simulated>,
 }
 

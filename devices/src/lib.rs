@@ -2,8 +2,8 @@
 //! drawers, and simulators that speak the same bytes.
 //!
 //! Layers, each usable alone: [`port`] moves bytes, a codec turns bytes into frames and back without any I/O, a driver
-//! speaks commands and keeps the rules of recovery, and a trait (such as [`fiscal::FiscalDevice`]) is all that a till
-//! sees. A protocol is one file in its family and one line in the family's list.
+//! sends commands and recovers from errors, and a trait (such as [`fiscal::FiscalDevice`]) is all that a till sees. A
+//! protocol is a driver, an emulator and one row in the family's list.
 //!
 //! Invariants: a command that may have changed the device is never sent twice blindly; every wait for an answer has a
 //! deadline; a simulator is driven only through the bytes of the real device, so a till cannot tell it from one.

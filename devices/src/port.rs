@@ -102,7 +102,7 @@ pub async fn open(address: &PortAddress) -> Result<Box<dyn BytePort>, PortError>
                 .await
                 .map_err(|_| PortError::Timeout { address: address.to_string() })?
                 .map_err(not_opened)?;
-            // A protocol of short questions and answers would wait 40 ms for each without this.
+            // Otherwise Nagle's algorithm adds 40 ms to every short request.
             stream.set_nodelay(true).map_err(not_opened)?;
             Ok(Box::new(stream))
         }
@@ -114,8 +114,7 @@ pub async fn open(address: &PortAddress) -> Result<Box<dyn BytePort>, PortError>
     }
 }
 
-/// Discard what a device has said since the last answer, without waiting. False: there is no port, or it is found to be
-/// gone and is closed.
+/// Discard pending input without waiting. False if there is no port, or if it turns out to be dead, which closes it.
 pub(crate) fn forget_heard(port: &mut Option<Box<dyn BytePort>>) -> bool {
     let mut bytes = [0; FORGOTTEN_BYTES];
     while let Some(open) = port {
@@ -128,7 +127,7 @@ pub(crate) fn forget_heard(port: &mut Option<Box<dyn BytePort>>) -> bool {
     false
 }
 
-/// Send all of it, to the line and not just into a buffer.
+/// Write all bytes and flush.
 pub(crate) async fn send(port: &mut Box<dyn BytePort>, bytes: &[u8]) -> io::Result<()> {
     port.write_all(bytes).await?;
     port.flush().await

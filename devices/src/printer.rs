@@ -1,7 +1,7 @@
-//! Receipt printers: what a till asks of one, and the list of the protocols that are spoken.
+//! Receipt printers: what a till asks of one, and the list of supported protocols.
 //!
-//! A document is lines of text and pictures of codes; a protocol makes bytes of it. To add a protocol: write one file here
-//! and add one line to [`all`].
+//! A document is lines of text and barcodes, which a protocol encodes. To add a protocol: write one file here and add
+//! one line to [`all`].
 
 use domain::reason::{Reason, ReasonKind};
 use futures_util::future::BoxFuture;
@@ -27,11 +27,11 @@ pub enum Align {
 /// One element of a printed document.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PrintLine {
-    /// No longer than the paper is wide, in columns of the font; `double` is twice as high and wide.
+    /// Must fit the paper's width in columns. `double` doubles the height and width.
     Text { text: String, align: Align, bold: bool, double: bool },
     /// A QR code of this text.
     Qr(String),
-    /// Bars of this text with the text below: EAN-13 of thirteen digits that are one, else Code 128 of letters of ASCII.
+    /// A barcode with its text below: EAN-13 if the text is a valid one, otherwise Code 128 (ASCII only).
     Barcode(String),
     /// Feed and cut.
     Cut,
@@ -62,20 +62,20 @@ pub enum PrinterProblem {
     Other,
 }
 
-/// What a printer says of itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PrinterStatus {
     pub paper: Paper,
     pub problem: Option<PrinterProblem>,
-    /// Of the drawer that hangs on it; which level means open is a matter of the drawer. Not known without paper.
+    /// The sensor of the attached cash drawer; which level means open depends on the drawer. Unknown while out of
+    /// paper.
     pub drawer_pin_is_high: bool,
 }
 
-/// The wire in the cable between printer and drawer that opens it.
+/// The connector pin that opens a cash drawer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DrawerPin {
-    /// That of the first drawer, and of the only one.
+    /// The first or only drawer.
     #[default]
     Two,
     Five,
@@ -109,28 +109,28 @@ impl From<PrinterError> for Reason {
 
 /// A receipt printer. One call at a time; a call may reopen a lost port by itself.
 pub trait ReceiptPrinter: Send {
-    /// Print a document; answers when the printer says that all of it is on paper.
+    /// Print a document, and return when the printer confirms it.
     fn print<'a>(&'a mut self, document: &'a [PrintLine]) -> BoxFuture<'a, Result<(), PrinterError>>;
 
     fn status(&mut self) -> BoxFuture<'_, Result<PrinterStatus, PrinterError>>;
 
-    /// Give a pulse to a drawer. Nothing may depend on whether it opened: it has no lock that answers.
+    /// Send the opening pulse to a drawer. There is no feedback, so nothing may depend on whether it opened.
     fn open_drawer(&mut self, drawer: DrawerPin) -> BoxFuture<'_, Result<(), PrinterError>>;
 }
 
 /// A protocol that the till can be set to.
 pub struct PrinterProtocol {
-    /// The word in the settings.
+    /// Its name in the settings.
     pub name: &'static str,
     pub driver: fn(Connector) -> Box<dyn ReceiptPrinter>,
 }
 
-/// Every printer protocol that is spoken.
+/// Every supported printer protocol.
 pub fn all() -> &'static [PrinterProtocol] {
     &[
         // ESC/POS with code page 866.
         PrinterProtocol { name: "escpos", driver: |connector| escpos(connector, CodePage::default(), false) },
-        // ESC/POS of Epson, which proves what is on paper.
+        // Epson's ESC/POS, which confirms that a document is on paper.
         PrinterProtocol { name: "escpos-epson", driver: |connector| escpos(connector, CodePage::default(), true) },
         // ESC/POS with code page 1251.
         PrinterProtocol { name: "escpos-1251", driver: |connector| escpos(connector, CodePage::cp1251(46), false) },

@@ -1,4 +1,4 @@
-//! Checkout scales: what a till asks of one, and the list of the protocols that are spoken.
+//! Checkout scales: what a till asks of one, and the list of supported protocols.
 //!
 //! To add a protocol: write one file here and add one line to [`all`].
 
@@ -17,12 +17,12 @@ pub mod massa_100;
 pub mod mettler_8217;
 pub mod pos2;
 
-/// What lies on the platform.
+/// A reading from the scale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Weight {
-    /// In kilograms; below zero when the platform was relieved of a tare.
+    /// In kilograms; negative when a tared container has been removed.
     pub mass: Quantity,
-    /// Somebody has set a tare at the scale, and it is taken off.
+    /// A tare is set at the scale and has been deducted.
     pub is_net: bool,
     pub stable: bool,
     pub overload: bool,
@@ -57,10 +57,10 @@ pub trait Scale: Send {
 
 /// A protocol that the till can be set to.
 pub struct ScaleProtocol {
-    /// The word in the settings.
+    /// Its name in the settings.
     pub name: &'static str,
     pub driver: fn(Connector) -> Box<dyn Scale>,
-    /// A simulated scale that speaks it, with what lies on this platform.
+    /// Creates a simulated scale that reports the load on this platform.
     pub emulator: fn(&Platform) -> ScaleEmulator,
 }
 
@@ -71,7 +71,7 @@ impl ScaleProtocol {
     }
 }
 
-/// Every scale protocol that is spoken.
+/// Every supported checkout scale protocol.
 pub fn all() -> &'static [ScaleProtocol] {
     &[
         ScaleProtocol {
@@ -101,7 +101,7 @@ impl Weight {
     pub(crate) const OVERLOAD: Weight = Weight { mass: Quantity::ZERO, is_net: false, stable: false, overload: true };
 }
 
-/// A number of kilograms of digits and a point.
+/// Parse kilograms written with digits and a decimal point only.
 fn digits(text: &[u8]) -> Option<Quantity> {
     let is_number = text.iter().all(|byte| byte.is_ascii_digit() || *byte == b'.');
     std::str::from_utf8(text).ok().filter(|_| is_number)?.parse().ok()

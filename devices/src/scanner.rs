@@ -1,4 +1,5 @@
-//! A scanner that types: telling its bursts from a person's keys. Pure: keys with their times in, scans and keys out.
+//! A keyboard-wedge scanner: tells its bursts from a person's typing. Pure: keys with their times in, scans and keys
+//! out.
 //!
 //! Invariants: a key of a burst never acts as a key, so a scan cannot confirm a question on the screen; a person's key
 //! is never lost, only passed on a little later; a terminator that follows a scan at once is part of it.
@@ -12,7 +13,8 @@ pub mod line;
 /// A scanner types a character every 1 to 20 ms, the slowest of those on serial adapters every 30. The fastest typist
 /// needs 60 between two keys, except when two keys are hit at once.
 const GAP_MAX_MS: u64 = 35;
-/// The shortest code that a shop scans is EAN-8's short form of six digits. Two keys hit at once are far from it.
+/// The shortest code that a shop scans is EAN-8's short form of six digits. Two keys hit at once come nowhere near
+/// that.
 const BURST_KEYS_MIN: usize = 6;
 /// The longest GS1 DataMatrix code is shorter. A burst that is longer is not a scan and passes as keys.
 const BURST_KEYS_MAX: usize = 512;
@@ -30,7 +32,7 @@ pub enum Key {
     Enter,
     LineFeed,
     Tab,
-    /// Anything that a scanner never types, by the owner's own number.
+    /// A key that a scanner never types, with an id chosen by the caller.
     Other(u32),
 }
 
@@ -85,7 +87,7 @@ impl Wedge {
         }
     }
 
-    /// Pass on what was held too long to be a scan.
+    /// Release buffered keys as ordinary keystrokes once the gap is too long for a scan.
     pub fn settle(&mut self, now_ms: u64) {
         if self.waits_until_ms().is_some_and(|until| now_ms > until) {
             self.pass_held();

@@ -1,9 +1,8 @@
-//! Payment terminals: what a till asks of one, and the list of the protocols that are spoken.
+//! Payment terminals: what a till asks of one, and the list of supported protocols.
 //!
-//! Money moves inside [`PaymentTerminal::sale`], [`PaymentTerminal::refund`] and [`PaymentTerminal::reverse`], and their
-//! answers get lost. So the caller takes a [`PaymentTerminal::mark`] and stores it before it asks; after
-//! [`TerminalError::NoAnswer`] it hands the mark to [`PaymentTerminal::outcome`], which says whether the terminal did
-//! it. Any other error means that no money moved.
+//! Money moves inside [`PaymentTerminal::perform`], and its answer can get lost. So the caller takes a
+//! [`PaymentTerminal::mark`] and stores it before it asks; after [`TerminalError::NoAnswer`] it hands the mark to
+//! [`PaymentTerminal::outcome`], which says whether the terminal did it. Any other error means that no money moved.
 //!
 //! To add a protocol: write one file here and add one line to [`all`].
 
@@ -26,7 +25,7 @@ pub const ROUBLE: u16 = 643;
 #[serde(rename_all = "snake_case")]
 pub enum TerminalOperation {
     Sale,
-    /// Money goes back for goods that came back.
+    /// A refund for returned goods.
     Refund,
     /// A payment is undone before the day is closed.
     Reverse,
@@ -36,19 +35,19 @@ pub enum TerminalOperation {
 pub struct TerminalRequest {
     pub operation: TerminalOperation,
     pub amount: Money,
-    /// Refund and reverse: the `reference` of the payment that is given back.
+    /// For a refund or reversal: the `reference` of the original payment.
     pub of: Option<String>,
 }
 
-/// The bank's yes.
+/// An operation that the bank approved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approval {
-    /// By which the payment is found and given back later: RRN, or the terminal's receipt number.
+    /// Identifies the payment for a later refund or reversal: the RRN, or the terminal's receipt number.
     pub reference: String,
     pub authorisation: String,
-    /// The card with all but its last digits hidden; empty if there is none.
+    /// The masked card number; empty if there is none.
     pub card: String,
-    /// What the terminal wants printed.
+    /// The lines of the slip to print.
     pub slip: Vec<String>,
 }
 
@@ -56,14 +55,14 @@ pub struct Approval {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Approved(Approval),
-    /// Surely not done: it may be asked again.
+    /// Definitely not performed, so it is safe to retry.
     Nothing,
 }
 
-/// Where the terminal stood before it was asked: opaque text, to be stored.
+/// An opaque marker of the terminal's state before a request, which the caller stores.
 pub type Mark = String;
 
-/// Sums of the terminal's open day.
+/// Totals of the terminal's open day.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TerminalTotals {
     pub sales: Money,
@@ -73,12 +72,12 @@ pub struct TerminalTotals {
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TerminalError {
-    /// It was asked and its outcome is not known: ask for the outcome before anything else.
+    /// The request was sent and its outcome is unknown: call [`PaymentTerminal::outcome`] before anything else.
     #[error("the payment terminal did not answer: it must be asked what it did")]
     NoAnswer,
     #[error("the payment terminal is not reachable ({reason}): check its power and cable")]
     Offline { reason: String },
-    /// The bank or the customer said no.
+    /// Declined by the bank or the customer.
     #[error("the payment was declined: {text}")]
     Declined { code: u8, text: String },
     #[error("the payment was cancelled")]
@@ -106,7 +105,7 @@ impl From<TerminalError> for Reason {
 pub trait PaymentTerminal: Send {
     fn mark(&mut self) -> BoxFuture<'_, Result<Mark, TerminalError>>;
 
-    /// Ask for money to move. When `cancel` rings, the terminal is asked to stop; only its answer decides.
+    /// Run a payment, refund or reversal. `cancel` asks the terminal to abort, but only its answer decides the outcome.
     fn perform<'a>(
         &'a mut self,
         request: &'a TerminalRequest,
@@ -122,11 +121,11 @@ pub trait PaymentTerminal: Send {
 
     fn totals(&mut self) -> BoxFuture<'_, Result<TerminalTotals, TerminalError>>;
 
-    /// Close the terminal's day with the bank; answers what it closed.
+    /// Settle the terminal's day with the bank, and return its totals.
     fn settle(&mut self) -> BoxFuture<'_, Result<TerminalTotals, TerminalError>>;
 }
 
-/// A cashier's wish to stop, from another task. Rings once for whoever waits; a wish that nobody awaits is dropped.
+/// Lets another task signal that the cashier wants to cancel. It wakes current waiters only and is not remembered.
 #[derive(Clone, Debug, Default)]
 pub struct Cancel {
     wish: Arc<Notify>,
@@ -144,13 +143,13 @@ impl Cancel {
 
 /// A protocol that the till can be set to.
 pub struct TerminalProtocol {
-    /// The word in the settings.
+    /// Its name in the settings.
     pub name: &'static str,
-    /// For a terminal whose currency has this number of ISO 4217.
+    /// The second argument is the terminal's currency, as an ISO 4217 number.
     pub driver: fn(Connector, u16) -> Box<dyn PaymentTerminal>,
 }
 
-/// Every terminal protocol that is spoken.
+/// Every supported terminal protocol.
 pub fn all() -> &'static [TerminalProtocol] {
     &[TerminalProtocol {
         name: "zvt",

@@ -6,7 +6,7 @@
 //! document in the storage, so a restarted till requests the same document under the same id.
 //!
 //! Invariants: while the outcome of a request that changes the device is unknown, nothing else is asked of the device.
-//! A refusal is believed only if the storage has not moved on.
+//! A refusal is trusted only if the storage has no new document.
 //!
 //! A queue that the server has blocked stays blocked until the server itself knows what became of a task: we just wait.
 //!
@@ -38,11 +38,11 @@ mod errors;
 mod link;
 mod tasks;
 
-/// Exchanges in a row that may fail before the server counts as gone.
+/// Consecutive failed exchanges after which the server counts as unreachable.
 const FAILURES_MAX: u32 = 3;
 /// How many times one request is sent under its id; before each resend the server must say that it has never seen it.
 const SENT_MAX: u32 = 3;
-/// How many ids of one document may be refused before somebody must find out why.
+/// How many request ids are tried for one document before giving up.
 const ATTEMPTS_MAX: u32 = 100;
 
 /// The human-readable name of a request for a receipt.
@@ -53,7 +53,7 @@ const SELL: &str = "register the receipt";
 pub struct Timing {
     /// For one HTTP request and its response.
     pub exchange: Duration,
-    /// Between two polls for a result: at first, and at most.
+    /// The initial and the maximum interval between polls for a result.
     pub poll_first: Duration,
     pub poll_max: Duration,
     /// For the result of a request; the maker's own clients wait just as long.
@@ -83,7 +83,7 @@ pub struct Atol {
     ids: Ids,
     /// A request that changes the device and whose outcome is unknown.
     doubtful: Option<Request>,
-    /// Such a request, after the server has said that it has never seen it.
+    /// A doubtful request that the server turned out never to have received.
     unheard: Option<Request>,
     /// The last document that was refused: its first id, and the attempts that it has used up.
     refused: Option<(Uuid, u32)>,
@@ -113,7 +113,7 @@ struct Finished {
 /// How the wait for a result ended.
 enum Waited {
     Finished(Vec<TaskResult>, Vec<u8>),
-    /// The server has never seen it.
+    /// The server never received the request.
     Unheard,
     NotKnown,
 }
@@ -141,7 +141,7 @@ impl Atol {
         Atol { tax_system: settings.tax_system, headers, ..self }
     }
 
-    /// Ask something that changes nothing.
+    /// Run read-only tasks.
     async fn ask(&mut self, name: &'static str, tasks: Vec<Value>) -> Result<Vec<u8>, FiscalError> {
         self.settle().await?;
         let request = Request { id: (self.ids)(), name, tasks, patience: self.timing.result };
@@ -154,12 +154,12 @@ impl Atol {
         }
     }
 
-    /// Do something that does not make a fiscal document.
+    /// Run a task that changes the device but makes no fiscal document.
     async fn act(&mut self, name: &'static str, task: Value) -> Result<(), FiscalError> {
         self.settle().await?;
         let mut request = Request { id: (self.ids)(), name, tasks: vec![task], patience: self.timing.result };
         if let Some(unheard) = self.unheard.take().filter(|unheard| unheard.tasks == request.tasks) {
-            // It may still be on its way, so it keeps its id.
+            // The earlier request may still arrive, so reuse its id.
             request.id = unheard.id;
         }
         let finished = self.change(&request).await?;
@@ -169,7 +169,7 @@ impl Atol {
         }
     }
 
-    /// Make one document, and the proof of it.
+    /// Make one document. Returns its fiscal sign, and its total if it has one.
     async fn make(
         &mut self,
         name: &'static str,
@@ -204,7 +204,7 @@ impl Atol {
             match made {
                 Err(error @ FiscalError::Refused { .. }) if !finished.was_known => return Err(error),
                 Err(error) if !finished.was_known => {
-                    tracing::error!(%error, "what the fiscal device says of a document cannot be read");
+                    tracing::error!(%error, "cannot parse the fiscal device's result for a document");
                     return Err(FiscalError::NoAnswer { command: name });
                 }
                 _ => tracing::warn!(name, attempt, "an earlier request for this document was refused"),
@@ -222,7 +222,8 @@ impl Atol {
         answers::storage(&self.ask("state of the storage", tasks::about_storage()).await?)
     }
 
-    /// A request that changes the device. It is doubtful until its outcome is known, even if nobody waits for it.
+    /// Run a request that changes the device. It stays doubtful until its outcome is known, even if the call is
+    /// cancelled.
     async fn change(&mut self, request: &Request) -> Result<Finished, FiscalError> {
         self.doubtful = Some(request.clone());
         let outcome = self.run(request).await;
@@ -287,7 +288,9 @@ impl Atol {
             was_sent = true;
             match self.wait(request, deadline, failures).await {
                 Waited::Finished(results, body) => return Ok(Finished { results, body, was_known }),
-                Waited::Unheard if !was_taken => tracing::warn!(name = request.name, "the request was lost on its way"),
+                Waited::Unheard if !was_taken => {
+                    tracing::warn!(name = request.name, "the request never reached the server")
+                }
                 _ => return Err(Trouble::NotKnown),
             }
         }
@@ -353,7 +356,7 @@ impl FiscalDevice for Atol {
             let (sign, total) = self.make(SELL, task, self.timing.result).await?;
             match total {
                 Some(total) if total != receipt.total() => {
-                    tracing::error!(%total, asked = %receipt.total(), "the fiscal device made a document of another sum");
+                    tracing::error!(%total, asked = %receipt.total(), "the fiscal document has a different total");
                     Err(FiscalError::NoAnswer { command: SELL })
                 }
                 _ => Ok(sign),

@@ -1,4 +1,4 @@
-//! What an operator checks apart from the day's trade: which device this is, its clock, its storage.
+//! Maintenance information about a registrar: its identity, its clock and its fiscal storage.
 
 use chrono::{NaiveDate, NaiveDateTime};
 use serde::{Deserialize, Serialize};
@@ -13,11 +13,11 @@ pub struct FiscalDetails {
     pub taxpayer: Option<String>,
     /// The device's own time, which it puts on its documents.
     pub clock: Option<NaiveDateTime>,
-    /// The last day of the fiscal storage.
+    /// The expiry date of the fiscal storage.
     pub storage_until: Option<NaiveDate>,
-    /// Documents that the tax operator has not accepted yet.
+    /// Documents that the fiscal data operator has not accepted yet.
     pub unsent: u16,
-    /// Of the oldest of them.
+    /// The time of the oldest unsent document.
     pub unsent_since: Option<NaiveDateTime>,
     /// The storage's warnings, in words that say what to do.
     pub warnings: Vec<String>,

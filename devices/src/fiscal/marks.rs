@@ -5,19 +5,19 @@ use serde::{Deserialize, Serialize};
 /// A unit with a code on a line of a receipt. Such a line is one unit, so its quantity is one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineMark {
-    /// The line's place in the receipt, from 0.
+    /// The zero-based index of the line in the receipt.
     pub line: usize,
     /// The whole code, with 0x1D as separator.
     pub code: String,
     pub permission: Option<SalePermission>,
 }
 
-/// The state system's answer on whether the unit may be sold, as the receipt must quote it.
+/// The national marking system's permission to sell the unit, which the receipt must quote.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SalePermission {
     /// The id that the system gave to the query.
     pub request: String,
-    /// When it answered: its own number, in milliseconds.
+    /// The system's own timestamp of the answer, in milliseconds.
     pub timestamp: i64,
 }
 
@@ -35,22 +35,22 @@ impl MarkCheck {
         self.result & 1 != 0
     }
 
-    /// It was found good.
+    /// The signature is valid.
     pub fn is_genuine(self) -> bool {
         self.result & 0b11 == 0b11
     }
 
-    /// The state's system has answered.
+    /// The marking system has answered.
     pub fn is_answered(self) -> bool {
         self.result & 0b100 != 0
     }
 
-    /// It has the unit in a state in which it may be sold or returned.
+    /// The marking system allows the unit to be sold or returned.
     pub fn is_allowed(self) -> bool {
         self.result & 0b1100 == 0b1100
     }
 
-    /// A definite no: the signature is false, or the unit is not in the right state.
+    /// A definite rejection: the signature is invalid, or the unit has the wrong status.
     pub fn is_refused(self) -> bool {
         self.is_checked() && !self.is_genuine() || self.is_answered() && !self.is_allowed()
     }

@@ -1,5 +1,4 @@
-//! Prices as fiscal documents have them: what one unit costs after all discounts. Their format has no place for a
-//! discount.
+//! Unit prices after all discounts, which fiscal documents need because their format has no discount field.
 
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -29,7 +28,7 @@ pub(super) fn multiplied(line: &FiscalLine) -> Vec<FiscalLine> {
     let (amount, quantity) = (line.amount.minor(), line.quantity.thousandths());
     let exact = i128::from(amount) * 1000;
     let lower =
-        i64::try_from(exact / i128::from(quantity)).expect("no price is above its amount, but of less than a unit");
+        i64::try_from(exact / i128::from(quantity)).expect("a price exceeds its amount only for less than one unit");
     let dearer = i64::try_from(exact - i128::from(lower) * i128::from(quantity)).expect("less than the quantity");
     let cheaper = quantity - dearer;
     let first = product(lower, cheaper);
@@ -48,7 +47,7 @@ fn fits(price: Money, quantity: Quantity, amount: Money) -> bool {
     price.is_positive() && (product(price.minor(), quantity.thousandths()) - amount.minor()).abs() <= APART_MAX
 }
 
-/// Rounded half up, and at most what a number holds.
+/// Price x quantity, rounded half up and capped on overflow.
 fn product(price: i64, thousandths: i64) -> i64 {
     let exact = i128::from(price) * i128::from(thousandths);
     i64::try_from((exact + 500).div_euclid(1000)).unwrap_or(i64::MAX / 2)

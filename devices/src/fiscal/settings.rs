@@ -1,9 +1,8 @@
-//! What a fiscal device must be told because it cannot be asked: the tax system of the firm, and who may use its web
-//! server.
+//! Settings that cannot be read from a fiscal device: the seller's tax system and the login for its web server.
 
 use strum::VariantNames;
 
-/// How the firm that sells is taxed. A registrar refuses a system that is not in its registration.
+/// The seller's tax system. A registrar refuses one that it is not registered for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::EnumString, VariantNames)]
 #[strum(serialize_all = "kebab-case", parse_err_ty = NotTaxSystem, parse_err_fn = not_tax_system)]
 pub enum TaxSystem {

@@ -1,7 +1,7 @@
 //! Driver of Shtrih-M fiscal registrars (low level 1, fiscal storage commands) over any byte port.
 //!
 //! Invariants: a line is registered with its sum and the receipt's subtotal is compared before it is closed, so a lost
-//! or doubled line never becomes a document. A begun document that cannot be closed is cancelled.
+//! or doubled line never becomes a document. An open document that cannot be closed is cancelled.
 //!
 //! The device multiplies price and quantity itself, and refuses a sum that is off by more than a kopeck: see `prices`.
 //!
@@ -29,7 +29,7 @@ mod link;
 mod marks;
 mod setup;
 
-/// The low half of the mode byte: a document is open; a shift has been open for more than 24 hours.
+/// Values of the mode byte's low nibble: a document is open; the shift is older than 24 hours.
 const MODE_DOCUMENT_OPEN: u8 = 8;
 const MODE_SHIFT_EXPIRED: u8 = 3;
 /// The paper ran out during printing and has been loaded since.
@@ -46,7 +46,7 @@ const REGISTER_CASH_IN: u16 = 0xF2;
 const REGISTER_CASH_OUT: u16 = 0xF3;
 /// Receipts of the shift by kind of operation.
 const COUNTER_RECEIPTS: u8 = 0x90;
-/// Positions of the operations among four registers.
+/// Offsets of the operations within each group of four registers.
 const SALE: u16 = 0;
 const SALE_RETURN: u16 = 2;
 
@@ -199,13 +199,13 @@ impl Shtrih {
         }
     }
 
-    /// Give the unit of measure of the last line.
+    /// Send the unit of measure of the last line.
     async fn measure(&mut self, unit: Unit) -> Result<(), FiscalError> {
         match self.send(&commands::SEND_LINE_TAG, |body| commands::put_measure(unit, body)).await {
             Ok(_) => Ok(()),
             // A device that is registered for an older tax format does not know the tag and does not need it.
             Err(FiscalError::Refused { text, .. }) => {
-                tracing::debug!(text, "the unit of a line is not taken");
+                tracing::debug!(text, "the device rejected a line's unit of measure");
                 Ok(())
             }
             Err(error) => Err(error),
@@ -233,7 +233,7 @@ impl Shtrih {
         let mut opened = self.open_receipt(receipt).await;
         if is_refused(&opened, errors::RECEIPT_OPEN) {
             // Left by a till that stopped half-way; it can never be finished, because its lines are not known here.
-            tracing::warn!(device, "a receipt left open is cancelled");
+            tracing::warn!(device, "cancelling a receipt that was left open");
             self.cancel_begun().await.map_err(not_made)?;
             opened = self.open_receipt(receipt).await;
         }
@@ -268,7 +268,7 @@ impl Shtrih {
     /// Cancel after an error. The caller needs to know that error, so one that happens here is only logged.
     async fn drop_begun(&mut self) {
         if let Err(error) = self.cancel_begun().await {
-            tracing::warn!(%error, "a begun document could not be cancelled");
+            tracing::warn!(%error, "cannot cancel the open document");
         }
     }
 
@@ -325,7 +325,7 @@ fn is_refused<T>(result: &Result<T, FiscalError>, with: u8) -> bool {
     matches!(result, Err(FiscalError::Refused { code, .. }) if *code == u16::from(with))
 }
 
-/// A lost answer to a command that makes no document leaves the caller in no doubt: there is no document.
+/// Turn `NoAnswer` into `Offline` for a command that makes no document, since its outcome is not in doubt.
 fn not_made(error: FiscalError) -> FiscalError {
     match error {
         FiscalError::NoAnswer { command } => {

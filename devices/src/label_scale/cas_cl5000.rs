@@ -18,12 +18,12 @@ pub(crate) mod emulator;
 pub mod record;
 
 pub(crate) const ARTICLE: u8 = b'L';
-/// Any scale: the connection only leads to one anyway.
+/// The wildcard scale number; a connection reaches only one scale anyway.
 const ANY_SCALE: u32 = 0;
-/// No department and no PLU stand for all of them.
+/// Department 0 and PLU 0 mean all articles.
 const ALL_ARTICLES: [u8; 6] = [0; 6];
 pub(crate) const PLU_MAX: u32 = 999_999;
-/// An article's number in an answer is its PLU plus this much for each department.
+/// Answers identify an article as department × this + PLU.
 pub(crate) const DEPARTMENT_FACTOR: u32 = 1_000_000;
 
 pub(crate) const NUMBER_OVER: u8 = 82;
@@ -42,7 +42,7 @@ impl CasCl5000 {
         CasCl5000 { link: Link::new(connector, setup.timing, codec::decoder()) }
     }
 
-    /// A scale that has nothing there says so, which is just as good.
+    /// Delete; "no such article" counts as success.
     async fn remove(&mut self, data: &[u8], number: u32) -> Result<(), LabelScaleError> {
         match self.ask(data, number).await {
             Err(LabelScaleError::Refused { code, .. }) if code == u16::from(NO_DATA) => Ok(()),
@@ -67,7 +67,7 @@ impl CasCl5000 {
         Err(error)
     }
 
-    /// The error in the answer, or zero.
+    /// Returns the answer's error code, or zero.
     async fn try_once(&mut self, frame: &[u8], number: u32) -> Result<u8, Trouble> {
         self.link.begin().await?;
         let answer = self.link.ask_once(frame, |item| match item {
@@ -95,7 +95,7 @@ impl CasCl5000 {
 impl LabelScale for CasCl5000 {
     fn abilities(&self) -> Abilities {
         Abilities {
-            // How many there is room for is not documented; a scale that is full says so.
+            // The capacity is not documented; a full scale reports an error.
             items_max: PLU_MAX as usize,
             plu_max: PLU_MAX,
             // Five digits of the barcode.
@@ -103,10 +103,10 @@ impl LabelScale for CasCl5000 {
             name_bytes_max: record::NAME_LINE_BYTES * record::NAME_LINES,
             text_bytes_max: record::TEXT_BYTES_MAX,
             text_plu_max: PLU_MAX,
-            // The fields have room for more than a label.
+            // Limited by the label, not by the record's fields.
             price_max: Money::from_minor(999_999),
             group_max: 9999,
-            // A tenth of what the usual scale carries, which is 15 kg.
+            // A tenth of the usual 15 kg capacity.
             tare_max: Quantity::from_thousandths(1500),
             shelf_life_days_max: 999,
             labels_max: 99,

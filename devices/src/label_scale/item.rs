@@ -1,5 +1,4 @@
-//! What a label-printing scale keeps of an article, what each kind of scale can keep, and the check of one against the
-//! other.
+//! An article as a label scale stores it, the limits of each kind of scale, and the check that an article fits.
 
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -38,7 +37,7 @@ pub struct ScaleItem {
     pub barcode_prefix: u8,
 }
 
-/// What the last five digits before the check digit of a printed barcode say.
+/// What the five digits before a barcode's check digit encode.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum BarcodeValue {
@@ -49,7 +48,7 @@ pub enum BarcodeValue {
     Sum,
 }
 
-/// Who decides how the printed barcode begins.
+/// Where the barcode prefix comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PrefixRule {
     /// Every article carries its own prefix.
@@ -60,7 +59,7 @@ pub enum PrefixRule {
     OfScale,
 }
 
-/// What a scale can keep and do. Texts are counted in bytes of its code page, which has one byte per character.
+/// A scale's limits and features. Texts are counted in bytes of its code page, which has one byte per character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Abilities {
     /// Articles in memory at once.
@@ -79,7 +78,8 @@ pub struct Abilities {
     /// Label formats that an article can choose from; zero if it cannot choose.
     pub labels_max: u8,
     pub prefixes: PrefixRule,
-    /// Its barcodes can carry sums: the driver sets that, or a person at a scale of [`PrefixRule::OfScale`].
+    /// Barcodes can carry the amount payable. The driver sets this, except with [`PrefixRule::OfScale`], where it is
+    /// set by hand.
     pub sums: bool,
     /// Zero if keys cannot be set.
     pub hot_keys_max: u16,
@@ -88,7 +88,7 @@ pub struct Abilities {
     pub clear: bool,
     pub time: bool,
     pub totals: bool,
-    /// The most that the line carries; nothing if the line is not the bottleneck.
+    /// The line's throughput; `None` if the line is not the bottleneck.
     pub line_bytes_per_second: Option<u32>,
 }
 
@@ -127,7 +127,7 @@ pub enum ScaleItemRefusal {
 pub(super) const PREFIX_MAX: u8 = 99;
 
 impl Abilities {
-    /// Whether the scale can keep this article, were it the only one.
+    /// Check the article against the scale's limits, ignoring free memory.
     pub fn fits(&self, item: &ScaleItem) -> Result<(), ScaleItemRefusal> {
         let check = |good: bool, refusal| if good { Ok(()) } else { Err(refusal) };
         let (name, text) = (item.name.chars().count(), item.text.chars().count());

@@ -1,8 +1,8 @@
-//! One line to a label scale: questions, answers, and what is discarded in between.
+//! Requests and answers over one connection to a label scale.
 //!
-//! Every question may be repeated. What must never happen is that a late answer to one question is taken for an answer
-//! to the next, because answers do not say which question they belong to. So a port that owes an answer is dropped
-//! before anything else is asked: a new port has a new number or connection, and late answers go to the old one.
+//! Every request is idempotent, but answers carry no request id, so a late answer could be mistaken for the next one. A
+//! port with an unanswered request is therefore closed before the next request. The new port has a new source port or
+//! connection, and late answers go to the old one.
 
 use std::time::Duration;
 
@@ -13,9 +13,9 @@ use super::LabelScaleError;
 use crate::frames::Frames;
 use crate::port::{self, BytePort, Connector};
 
-/// How many times an unanswered question is asked.
+/// Attempts per request when there is no answer.
 pub(super) const TRIES_MAX: u32 = 3;
-/// How many times a scale is asked that says it is busy.
+/// Attempts per request while the scale reports that it is busy.
 pub(super) const BUSY_TRIES_MAX: u32 = 10;
 /// More than the longest datagram of any of the protocols, so that one read takes a whole one.
 const READ_BYTES: usize = 4096;
@@ -54,7 +54,6 @@ pub(super) enum Trouble {
     Silent,
     Busy,
     Unclear(String),
-    /// The scale said no.
     Refused(LabelScaleError),
 }
 
@@ -63,7 +62,7 @@ pub(super) struct Link<I> {
     pub(super) timing: Timing,
     port: Option<Box<dyn BytePort>>,
     decoder: Frames<I>,
-    /// A question was sent and not answered yet.
+    /// A request is still unanswered.
     owes: bool,
 }
 
@@ -76,7 +75,7 @@ impl<I> Link<I> {
         self.port = None;
     }
 
-    /// Begin a question: make sure that a port that owes nothing is open, and discard what came unasked.
+    /// Prepare for a request: open a port with no outstanding answer, and discard unsolicited input.
     pub(super) async fn begin(&mut self) -> Result<(), Trouble> {
         self.decoder.clear();
         if self.owes {
@@ -112,7 +111,7 @@ impl<I> Link<I> {
 
     pub(super) async fn hear(&mut self, deadline: Instant) -> Result<I, Trouble> {
         let mut bytes = [0; READ_BYTES];
-        // A line that never falls silent is given up too.
+        // The deadline also applies when noise keeps arriving.
         while Instant::now() < deadline {
             if let Some(item) = self.decoder.next_item() {
                 return Ok(item);
@@ -127,7 +126,8 @@ impl<I> Link<I> {
         Err(Trouble::Silent)
     }
 
-    /// What a failed try means, after the pause that it calls for. `Err` if there is no point in trying again.
+    /// Close the port after a failed attempt, pausing if the scale is busy. Returns the error: in `Ok` if a retry may
+    /// help, in `Err` if not.
     pub(super) async fn failed(&mut self, trouble: Trouble) -> Result<LabelScaleError, LabelScaleError> {
         self.port = None;
         match trouble {
@@ -140,7 +140,7 @@ impl<I> Link<I> {
             }
             Trouble::Refused(error) => Ok(error),
             Trouble::Unclear(what) => {
-                tracing::warn!(what, "the scale is asked again");
+                tracing::warn!(what, "retrying a request to the scale");
                 Ok(LabelScaleError::Protocol { what })
             }
         }

@@ -8,7 +8,7 @@
 //! has none is given ours. One that is byte for byte what this driver writes, but with the other value, is taken for
 //! ours and rewritten; any other file is the shop's and stays.
 //!
-//! Totals are those of the day. Not in the protocol: the clock, and whether there is tape.
+//! Totals are those of the day. Not in the protocol: the clock, and the paper status.
 
 use std::collections::BTreeSet;
 
@@ -52,7 +52,7 @@ pub const FILE_SIMPLE_MODE: u8 = 9;
 pub(crate) const FILE_MORE_ARTICLES: u8 = 101;
 /// Articles in one file: at most 300 kB, which the scale takes in under a minute.
 const FILE_ARTICLES_MAX: usize = 200;
-/// Parts that are read of one file: twice the largest of them.
+/// The most parts read of one file: twice as many as the largest file has.
 const PARTS_MAX: u16 = 4000;
 const ITEMS_MAX: usize = 20_000;
 const KEYS_MAX: u16 = 100;
@@ -60,14 +60,14 @@ const LABELS_MAX: u8 = 10;
 
 pub struct MassakVpm {
     link: Link<Item>,
-    /// Of articles that carry none.
+    /// The barcode prefix for articles that have none.
     prefix: u8,
     barcode_value: BarcodeValue,
-    /// The scale is known to have a barcode and a mode.
+    /// The barcode and simple-mode files have been checked.
     is_prepared: bool,
     /// Articles were written and not erased since.
     has_written: bool,
-    /// Records of the articles as they were last read; forgotten when something is written or the state is asked for.
+    /// Cached article records, dropped on every write and status request.
     read: Option<Vec<Vec<u8>>>,
 }
 
@@ -90,8 +90,8 @@ impl MassakVpm {
         mask(&answer)
     }
 
-    /// Give the scale a barcode and a mode if it has none, and switch ours to the wanted value. What a shop has set
-    /// itself is left alone.
+    /// Install the barcode and simple-mode files if they are missing, or switch ours to the wanted barcode value. The
+    /// shop's own files are left alone.
     async fn prepare(&mut self) -> Result<(), LabelScaleError> {
         if self.is_prepared {
             return Ok(());
@@ -111,7 +111,7 @@ impl MassakVpm {
         Ok(())
     }
 
-    /// A file that the scale does not report as missing; nothing if it has none because it does not know such files.
+    /// Read a layout file that is not reported as missing; `None` if it is empty or unsupported.
     async fn read_layout(&mut self, kind: u8) -> Result<Option<Vec<u8>>, LabelScaleError> {
         match self.read_records(kind).await {
             Ok(records) => Ok(Some(records.concat()).filter(|file| !file.is_empty())),
@@ -155,7 +155,7 @@ impl MassakVpm {
         if mask(&answer)? & bit(FILE_ARTICLES) != 0 { Ok(()) } else { Err(refused(RESET_ANSWER, "it kept its goods")) }
     }
 
-    /// Every article as its record, read if it was not.
+    /// All article records, from the cache if possible.
     async fn articles(&mut self) -> Result<&[Vec<u8>], LabelScaleError> {
         let articles = match self.read.take() {
             Some(articles) => articles,
@@ -280,10 +280,10 @@ impl LabelScale for MassakVpm {
             name_bytes_max: record::NAME_LINE_BYTES * record::NAME_LINES,
             text_bytes_max: record::TEXT_LINE_BYTES * record::TEXT_LINES,
             text_plu_max: u32::MAX,
-            // The fields have room for more than a label of 58 mm.
+            // Limited by a 58 mm label, not by the record's fields.
             price_max: Money::from_minor(999_999),
             group_max: 9999,
-            // A tenth of what the usual scale carries, which is 15 kg.
+            // A tenth of the usual 15 kg capacity.
             tare_max: Quantity::from_thousandths(1500),
             shelf_life_days_max: 9999,
             labels_max: LABELS_MAX,

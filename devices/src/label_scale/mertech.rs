@@ -24,7 +24,7 @@ use crate::port::Connector;
 pub(crate) mod emulator;
 pub mod products;
 
-/// The first byte of commands that have two.
+/// The first byte of two-byte commands.
 pub(crate) const LONG: u8 = 0xFF;
 pub(crate) const DELETE: u8 = 0x0F;
 pub(crate) const PRODUCTS: u8 = 0x13;
@@ -33,22 +33,22 @@ pub(crate) const INFO: u8 = 0x17;
 pub(crate) const STEP_HASH: u8 = 2;
 pub(crate) const STEP_PART: u8 = 3;
 pub(crate) const STEP_CHECK: u8 = 9;
-/// Names of values in the step of the hash.
+/// Parameter ids in the hash step.
 pub(crate) const VALUE_SIZE: u8 = 4;
 pub(crate) const VALUE_KEEPS: u8 = 1;
-/// How an article to be deleted is named: by a PLU of four bytes.
+/// Selects the article to delete by its four-byte PLU.
 pub(crate) const BY_PLU: u8 = 2;
 pub(crate) const LOADED: u8 = 0;
 pub(crate) const LOADING: u8 = 1;
 pub(crate) const DISK_FULL: u8 = 203;
 pub(crate) const IN_PROGRESS: u8 = 172;
-/// A third of what the scale takes, and as much as its makers' own program sends.
+/// A third of the scale's limit, and the size that the vendor's own program uses.
 pub(crate) const PART_BYTES_MAX: usize = 6000;
 /// Articles in one file.
 const FILE_ARTICLES_MAX: usize = 200;
 /// The factory setting.
 pub const PASSWORD: [u8; 4] = *b"1234";
-/// A file without goods: sent in place of all goods it clears them.
+/// An empty goods file. Loading it in replace mode clears the scale.
 const NO_GOODS: &[u8] = b"{}";
 
 pub struct Mertech {
@@ -96,7 +96,8 @@ impl Mertech {
         }
     }
 
-    /// Send a file of goods, in addition to those that are there or in place of them, and wait until it is processed.
+    /// Send a goods file and wait until it is processed. It adds to the existing goods if `keeps`, or else replaces
+    /// them.
     async fn load(&mut self, file: &[u8], keeps: bool) -> Result<(), LabelScaleError> {
         let mut error = LabelScaleError::NoAnswer;
         for _ in 0..TRIES_MAX {

@@ -1,4 +1,4 @@
-//! The label that a scale prints, as a picture: 58 by 80 mm of SVG, in the wording of the scales that are sold here.
+//! Renders a scale's label as a 58 by 80 mm SVG, with the Russian wording of the supported scales.
 //!
 //! Every line is set in a monospaced font, so what fits is counted, not measured. The bars are EAN-13 of the nominal
 //! size with their quiet zones, so that a scanner reads them off paper or a screen.
@@ -19,7 +19,7 @@ const WIDTH_MM: f64 = 58.0;
 const HEIGHT_MM: f64 = 80.0;
 const MARGIN_MM: f64 = 2.0;
 
-/// The height of a line as a multiple of its letters.
+/// Line height as a multiple of the font size.
 const LINE_HEIGHT: f64 = 1.15;
 /// A letter is six tenths as wide as it is high: the number of columns is what fits between the margins.
 const WORDS_MM: f64 = 2.4;
@@ -33,11 +33,11 @@ const TEXT_COLUMNS: usize = 50;
 
 const DAY: &str = "%d.%m.%Y";
 
-/// What a barcode has room for.
+/// The limits of a barcode's fields.
 const DIGITS: usize = 13;
 const CODE_MAX: u32 = 99_999;
 const VALUE_MAX: i64 = 99_999;
-/// Prices in minor units at which the sum of one gram may still fit there.
+/// Prices, in minor units, at which the cost of one gram still fits the barcode.
 const PRICES: std::ops::Range<i64> = 0..(VALUE_MAX + 1) * Quantity::ONE.thousandths();
 
 /// The narrowest bar of the nominal size; the other dimensions of a barcode are multiples of it.
@@ -45,16 +45,16 @@ const MODULE_MM: f64 = 0.33;
 const QUIET_LEFT_MODULES: usize = 11;
 const QUIET_RIGHT_MODULES: usize = 7;
 const BARS_HEIGHT_MODULES: usize = 50;
-/// How much longer the guard bars are, between which the digits stand.
+/// How far the guard bars extend down between the digits.
 const GUARD_MODULES: usize = 5;
-/// Where they begin and end.
+/// The module ranges of the guard bars.
 const GUARDS: [(usize, usize); 3] = [(0, 3), (45, 50), (92, 95)];
 const BARS_MODULES: usize = 95;
 const DIGIT_MODULES: usize = 7;
 const DIGIT_HEIGHT_MODULES: usize = 9;
 const BARS_TOP_MM: f64 = HEIGHT_MM - MARGIN_MM - (BARS_HEIGHT_MODULES + DIGIT_HEIGHT_MODULES) as f64 * MODULE_MM;
 
-/// What a label says.
+/// The contents of a label.
 #[derive(Clone, Copy, Debug)]
 pub struct PrintedLabel<'a> {
     pub item: &'a ScaleItem,
@@ -91,7 +91,7 @@ pub fn barcode(item: &ScaleItem, quantity: Quantity, value: BarcodeValue) -> Opt
     Some(digits)
 }
 
-/// The last day on which what was packed on this one may be sold; nothing if the article has no shelf life.
+/// The sell-by date for goods packed on `packed_on`; `None` if the article has no shelf life.
 pub fn sell_by(item: &ScaleItem, packed_on: NaiveDate) -> Option<NaiveDate> {
     packed_on.checked_add_days(Days::new(item.shelf_life_days.into())).filter(|_| item.shelf_life_days > 0)
 }
@@ -164,7 +164,7 @@ impl Page {
 
     /// How many lines of letters of this size fit above the bars.
     fn room(&self, letters_mm: f64) -> usize {
-        // The cast stops at zero and drops a fraction of a line.
+        // The cast saturates at zero and rounds down.
         ((BARS_TOP_MM - self.y_mm) / (letters_mm * LINE_HEIGHT)) as usize
     }
 
@@ -177,8 +177,8 @@ impl Page {
     }
 }
 
-/// The bars of thirteen digits of the nominal size with their quiet zones, and the digits below them: an element with
-/// its corner at 0, in millimetres. Nothing for other texts.
+/// An SVG element, in millimetres from the origin, with a nominal-size EAN-13 barcode, its quiet zones and its digits.
+/// `None` if `digits` is not an EAN-13.
 pub fn bars(digits: &str) -> Option<String> {
     let modules = EAN13::new(digits).ok().filter(|_| digits.len() == DIGITS)?.encode();
     let mut out = String::new();
@@ -196,7 +196,7 @@ pub fn bars(digits: &str) -> Option<String> {
          <path shape-rendering=\"crispEdges\" d=\"{path}\"/>\n",
     ));
     for (place, digit) in digits.chars().enumerate() {
-        // The first one stands before the bars, the others below two halves of six.
+        // The first digit goes left of the bars, the others below them in two groups of six.
         let middle = match place {
             0 => QUIET_LEFT_MODULES / 2,
             1..=6 => QUIET_LEFT_MODULES + GUARDS[0].1 + (place - 1) * DIGIT_MODULES + DIGIT_MODULES / 2,
@@ -209,7 +209,7 @@ pub fn bars(digits: &str) -> Option<String> {
     Some(out)
 }
 
-/// A text inside an element. What XML does not allow becomes a space.
+/// Escape text for an XML element. Characters that XML forbids become spaces.
 pub fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in text.chars() {

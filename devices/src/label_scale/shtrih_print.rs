@@ -1,6 +1,6 @@
 //! Driver of Shtrih-Print label scales, over datagrams or a serial line.
 //!
-//! Every command that is sent may run twice: an article and a text are written whole, and clearing is watched until it
+//! Every command that is sent is idempotent: an article and a text are written whole, and clearing is polled until it
 //! is finished. A text is kept in a separate table, under the number of its article's PLU, and is written before the
 //! article that points at it, so a label never carries another article's text.
 //!
@@ -61,7 +61,7 @@ const SHELF_LIFE_DAYS_MAX: u16 = 9999;
 const TARE_GRAMS_MAX_PER_KG: i64 = 100;
 /// At 9600 baud, ten bits a byte.
 const SERIAL_BYTES_PER_SECOND: u32 = 960;
-/// Old answers that a serial line may hold before a command.
+/// How many stale answers are drained from a serial line before a command.
 const OLD_ANSWERS_MAX: u32 = 3;
 
 /// The factory setting.
@@ -72,12 +72,12 @@ pub struct ShtrihPrint {
     wire: Wire,
     setup: LabelScaleSetup,
     tables: Tables,
-    /// The barcode was set and the tables were asked for.
+    /// The barcode format has been set and the table sizes read.
     is_prepared: bool,
     frame: Vec<u8>,
 }
 
-/// What the scale has room for.
+/// The scale's capacities.
 #[derive(Clone, Copy)]
 struct Tables {
     articles: u16,
@@ -87,7 +87,7 @@ struct Tables {
     capacity_kg: u8,
 }
 
-/// A scale of the usual size.
+/// Typical capacities, assumed until the scale reports its own.
 const TABLES: Tables = Tables { articles: 4000, texts: 1000, text_lines: 8, hot_keys: 36, capacity_kg: 15 };
 
 impl ShtrihPrint {
@@ -186,7 +186,7 @@ impl ShtrihPrint {
         if labels == 0 {
             return Ok(None);
         }
-        // Grams or pieces: only the article knows.
+        // The total does not say whether it is in grams or pieces, so read the article.
         let article = self.ask_of_plu(READ_ARTICLE, number).await?;
         let is_piece =
             article.and_then(|data| record::article(plu, &data)).is_some_and(|(item, _)| item.unit == ItemUnit::Piece);
@@ -199,7 +199,7 @@ impl ShtrihPrint {
         }))
     }
 
-    /// A command about one PLU; nothing if the scale has nothing there.
+    /// A command about one PLU; `None` if that PLU is empty.
     async fn ask_of_plu(&mut self, command: u8, plu: u16) -> Result<Option<Vec<u8>>, LabelScaleError> {
         match self.ask(command, &plu.to_le_bytes()).await {
             Ok(data) => Ok(Some(data)),
@@ -354,7 +354,7 @@ impl LabelScale for ShtrihPrint {
 
     fn erase<'a>(&'a mut self, batch: &'a [u32]) -> BoxFuture<'a, Result<(), LabelScaleError>> {
         Box::pin(async move {
-            // The scale has no other numbers, so nothing is there.
+            // PLUs beyond 16 bits cannot be in the scale.
             for plu in batch.iter().filter_map(|plu| u16::try_from(*plu).ok()) {
                 self.ask_of_plu(DELETE_ARTICLE, plu).await?;
             }

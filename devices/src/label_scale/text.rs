@@ -49,7 +49,7 @@ pub fn wrap(text: &str, width: usize, lines_max: usize) -> Vec<String> {
     lines
 }
 
-/// The text that was put in lines of `width`; a full line is assumed to continue in the next one.
+/// Join wrapped lines. A line of the full `width` is assumed to continue without a space.
 pub(crate) fn unwrap(lines: impl IntoIterator<Item = String>, width: usize) -> String {
     let mut text = String::new();
     let mut goes_on = true;

@@ -16,7 +16,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::Frame;
 
-/// Speeds that the protocols name.
+/// The baud rates that the supported protocols use.
 const BAUDS: [u32; 10] = [2_400, 4_800, 9_600, 19_200, 38_400, 57_600, 115_200, 230_400, 460_800, 921_600];
 
 pub(super) fn is_baud(baud: u32) -> bool {
@@ -63,7 +63,7 @@ impl<L: AsRawFd> SerialPort<L> {
     }
 }
 
-/// A port with nothing to do reports a timeout; the runtime expects the error of a file.
+/// `serialport` reports a timeout when it is not ready, but the runtime expects `WouldBlock`.
 fn as_would_block<T>(done: io::Result<T>) -> io::Result<T> {
     match done {
         Err(error) if error.kind() == io::ErrorKind::TimedOut => Err(io::ErrorKind::WouldBlock.into()),

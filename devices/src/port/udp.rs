@@ -1,7 +1,7 @@
-//! Datagrams to one device as a port: what is written at once is one datagram, what is read at once is one datagram.
+//! UDP to one device as a byte port: each write and each read is one datagram.
 //!
-//! Every port has a socket, and so a number, of its own. A device answers to the number it was asked from, so an answer
-//! that comes after its port was dropped reaches nobody.
+//! Each has its own socket and source port. A device replies to the source port, so an answer that arrives after the
+//! port was dropped is discarded.
 
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};

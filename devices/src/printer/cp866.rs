@@ -1,9 +1,9 @@
-//! Texts in code page 866, to which printers and displays are set here.
+//! Texts in code page 866, the default for our printers and displays.
 //!
 //! The page has all Russian letters and the Ukrainian є and ї. What it lacks is replaced by what reads the same: і by
-//! the Latin i, ґ by г, accented Latin letters by plain ones, quotation marks, dashes and spaces by the plain ones,
-//! ₽ by "руб.". A character without such a replacement becomes '?'. Control characters become spaces, so that no text
-//! can command a device. The same rules apply to printers with another page.
+//! the Latin i, ґ by г, accented Latin letters by plain ones, quotation marks, dashes and spaces by the plain ones, ₽
+//! by "руб.". A character without such a replacement becomes '?'. Control characters become spaces, so that no text can
+//! inject a command. The same rules apply to printers with another page.
 
 use encoding_rs::{EncoderResult, Encoding, IBM866};
 
@@ -28,7 +28,7 @@ pub(crate) fn encode(text: &str, out: &mut Vec<u8>) {
     encode_in(IBM866, text, out);
 }
 
-/// The same in another single-byte page, which has more letters or fewer.
+/// Like [`encode`], for any single-byte code page.
 pub(crate) fn encode_in(page: &'static Encoding, text: &str, out: &mut Vec<u8>) {
     let mut rest = text.chars().peekable();
     while let Some(mut letter) = rest.next() {
@@ -60,7 +60,7 @@ fn byte(page: &'static Encoding, letter: char) -> Option<u8> {
     (result == EncoderResult::InputEmpty && written == 1).then_some(out[0])
 }
 
-/// The letter that a plain one makes with the combining mark after it; some systems write names this way.
+/// Compose a letter with its combining mark; some systems store names decomposed.
 fn compose(letter: char, mark: char) -> Option<char> {
     Some(match (letter, mark) {
         ('И', '\u{306}') => 'Й',

@@ -1,7 +1,7 @@
 //! Receipt printers that speak ESC/POS.
 //!
-//! The printer is asked for its state before a document is sent, and after the document for a sign that it got there:
-//! every printer answers when it has received the document, and one that proves its prints when it is on paper. So
+//! The driver checks the status before a document and asks for a confirmation after it. Every printer confirms
+//! reception; with [`EscPosSettings::proves`] the confirmation comes only once the document is on paper. So
 //! [`PrinterError::NoAnswer`] means that the document may be on paper in whole or in part, and any other error that
 //! nothing was sent.
 //!
@@ -23,16 +23,16 @@ mod encoder;
 
 const READ_BYTES: usize = 64;
 
-/// No unsolicited reports: their bytes look like the answer to the mark after a document.
+/// Turns automatic status reports off, because they look like the confirmation of a document.
 const REPORT_NOTHING: &[u8] = b"\x1D\x61\x00";
 const ASK_PRINTER: &[u8] = b"\x10\x04\x01";
 const ASK_OFFLINE_CAUSE: &[u8] = b"\x10\x04\x02";
 const ASK_ERROR_CAUSE: &[u8] = b"\x10\x04\x03";
 const ASK_PAPER: &[u8] = b"\x10\x04\x04";
 const ASK_PRINTED: &[u8] = b"\x1D\x72\x31";
-/// Before the four letters of a number.
+/// Followed by a four-letter job number.
 const ASK_PROOF: &[u8] = b"\x1D\x28\x48\x06\x00\x30\x30";
-/// On for 50 ms and off for 500 ms, after what was sent before.
+/// On for 50 ms and off for 500 ms, queued behind earlier data.
 const PULSE: &[u8] = b"\x1B\x70";
 const PULSE_TIMES: [u8; 2] = [0x19, 0xFA];
 /// On for 100 ms, at once.
@@ -58,7 +58,7 @@ impl Default for Timing {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct EscPosSettings {
     pub page: CodePage,
-    /// It confirms by number what is on paper; most others go on printing and do not answer that question.
+    /// The printer confirms each printed job by number. Most printers ignore that request and carry on.
     pub proves: bool,
     pub timing: Timing,
 }
@@ -67,7 +67,7 @@ pub struct EscPos {
     connector: Connector,
     settings: EscPosSettings,
     port: Option<Box<dyn BytePort>>,
-    /// Of the proof that was asked for last.
+    /// The number of the last job for which confirmation was requested.
     proof_number: u16,
 }
 
@@ -170,7 +170,7 @@ impl EscPos {
         self.ask(question, Heard::state, self.settings.timing.state).await
     }
 
-    /// Send bytes and wait for what answers them; a printer may say other things in between.
+    /// Send bytes and wait until `find` sees the answer; unrelated bytes may come first.
     async fn ask<T>(
         &mut self,
         bytes: &[u8],

@@ -1,8 +1,8 @@
-//! How a scale is asked, whatever its protocol: the port, deadlines and retries, written once for all protocols.
+//! Port handling, timeouts and retries, shared by all checkout scale protocols.
 //!
-//! Asking changes nothing in a scale, so after any trouble on the line we ask again, a few times. What an earlier call
-//! left behind, because it was dropped or came late, is never taken for an answer to this one: it is discarded before
-//! the first word is sent, and a protocol accepts a weight only after the answer that must come before it.
+//! Reading a weight has no side effects, so it is retried a few times after a line error. Leftovers from a cancelled or
+//! late call are never mistaken for the answer: input is discarded before the request, and a protocol accepts a weight
+//! only after the handshake that precedes it.
 
 use std::time::Duration;
 
@@ -15,17 +15,17 @@ use crate::port::{self, BytePort, Connector};
 
 /// How many times one call asks a scale that is busy, or whose line is noisy or was lost.
 const TRIES_MAX: u32 = 3;
-/// Four of the longest answers fit, so one read takes whatever a scale has to say.
+/// Room for four of the longest answers, so that one read is enough.
 const READ_BYTES: usize = 256;
 
 /// How long to wait for the scale. The defaults are those of the protocols.
 #[derive(Clone, Copy, Debug)]
 pub struct Timing {
-    /// For the answer to the first word.
+    /// For the answer to the first message.
     pub first: Duration,
-    /// For the answer to each word after it.
+    /// For the answer to each later message.
     pub later: Duration,
-    /// Silence after an incomplete answer, which ends the wait for the rest.
+    /// The inter-byte timeout within an answer.
     pub byte: Duration,
     /// Between two questions to a busy scale; it weighs about ten times a second.
     pub busy: Duration,
@@ -42,28 +42,28 @@ impl Default for Timing {
     }
 }
 
-/// What the bytes of a scale ask for.
+/// What the driver should do next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Say this, and go on listening.
+    /// Send these bytes and keep reading.
     Say(&'static [u8]),
     Weight(Weight),
-    /// Asked again in a moment.
+    /// Retry shortly.
     Busy,
-    /// No answer of the protocol, or a refusal: in words.
+    /// A malformed answer or a refusal, with its description.
     Unclear(String),
 }
 
-/// A protocol: pure, fed with bytes as they come. It survives any bytes and keeps no more than one unfinished answer.
+/// A protocol as a pure state machine. It must tolerate any input and buffer at most one incomplete answer.
 pub trait Dialogue: Default + Send {
-    /// The first word of a question. What was heard before it is discarded.
+    /// Discard earlier input and return the first message of a request.
     fn ask(&mut self) -> &'static [u8];
     fn feed(&mut self, bytes: &[u8]);
     /// The next step, or nothing until more bytes are fed.
     fn next_step(&mut self) -> Option<Step>;
 }
 
-/// A scale that is asked in this way.
+/// The driver for protocol `D`.
 pub struct Asking<D> {
     connector: Connector,
     timing: Timing,
@@ -110,7 +110,7 @@ impl<D: Dialogue> Asking<D> {
                     ScaleError::NoAnswer
                 }
                 Err(Trouble::Unclear(what)) => {
-                    tracing::warn!(what, "the scale is asked again");
+                    tracing::warn!(what, "retrying a request to the scale");
                     ScaleError::Protocol { what }
                 }
             };
@@ -185,7 +185,7 @@ impl<D: Dialogue> Scale for Asking<D> {
     }
 }
 
-/// Bytes that came and are not consumed yet.
+/// A buffer of unconsumed input.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Heard {
     bytes: Vec<u8>,

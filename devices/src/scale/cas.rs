@@ -1,4 +1,4 @@
-//! CAS ECR scales (AP, ER, PD-II): the host says ENQ, the scale ACK, the host DC1, the scale a block of weight.
+//! CAS ECR scales (AP, ER, PD-II): the host sends ENQ, the scale ACK, the host DC1, the scale a block of weight.
 //!
 //! A block is 15 bytes, `01 02 STA SIGN weight unit BCC 03 04` with six characters of weight; some scales send seven
 //! and leave the last byte out. BCC is the exclusive or of everything between `02` and itself.
@@ -69,7 +69,7 @@ impl Dialogue for Blocks {
     }
 }
 
-/// What the block says, and how many bytes it has.
+/// The block's reading, and the number of bytes to consume.
 fn block_of(block: &[u8]) -> (Result<Weight, &'static str>, usize) {
     let Some(weight) = frame(block) else {
         // A byte was lost or added: the next block may have begun inside this one.

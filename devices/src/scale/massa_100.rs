@@ -17,7 +17,7 @@ const WEIGHT: u8 = 0x24;
 const ERROR: u8 = 0x28;
 const NOT_READ: u8 = 0xF0;
 const OVERLOAD: u8 = 0x08;
-/// Longest body that is waited for: that of a weight has 13 bytes, a name no more than this.
+/// The longest body accepted. A weight takes 13 bytes, and a name fits too.
 const BODY_BYTES_MAX: usize = 64;
 
 /// The same frames as those of the maker's label scales.
@@ -65,7 +65,7 @@ fn step_of(body: &[u8]) -> Step {
 fn weight_of(value: i32, division: u8, stable: u8, is_net: bool) -> Step {
     let value = i64::from(value);
     let grams = match division {
-        // Tenths of a gram: half and more counts up.
+        // Tenths of a gram, rounded half away from zero.
         0 => (value + if value < 0 { -5 } else { 5 }) / 10,
         1 => value,
         2 => value * 10,

@@ -1,4 +1,4 @@
-//! Mettler-Toledo 8217: the host says `W`, the scale `STX weight CR`, or `STX ? status CR` while there is none.
+//! Mettler-Toledo 8217: the host sends `W`, the scale `STX weight CR`, or `STX ? status CR` if it has no valid weight.
 //!
 //! A line of 7 bits and even parity; on one that is set to 8 bits the parity is the eighth, and is stripped here. The
 //! answer has no checksum: its only protection is that the digits, the point and the end must be in their places.
@@ -39,7 +39,7 @@ impl Dialogue for Words {
     fn next_step(&mut self) -> Option<Step> {
         while self.heard.find(|byte| byte == STX) {
             let rest = self.heard.rest();
-            // A status may have the value of any sign, also of those that end and begin an answer.
+            // The status byte can have any value, including STX and CR.
             if let [_, b'?', status, end] = *rest.get(..4).unwrap_or_default()
                 && end == CR
             {
@@ -75,7 +75,7 @@ fn weight_of(text: &[u8]) -> Option<Weight> {
     let net = text.strip_suffix(b"N");
     let text = net.unwrap_or(text);
     let is_whole = text.len() == 6 && text.get(2) == Some(&b'.');
-    // Some send spaces for the zeros in front.
+    // Some scales send spaces instead of leading zeros.
     let mass = digits(text.trim_ascii_start()).filter(|_| is_whole)?;
     Some(Weight { mass, is_net: net.is_some(), stable: true, overload: false })
 }

@@ -18,7 +18,7 @@ const ENQ: &[u8] = &[0x05];
 const ACK: u8 = 0x06;
 const NAK: u8 = 0x15;
 const STATE: u8 = 0x3A;
-/// State of the channel, with the password 0030.
+/// The channel status request, with password 0030.
 const ASK: &[u8] = &[STX, 0x05, STATE, b'0', b'0', b'3', b'0', 0x3C];
 /// The longest answer to this question has 13 bytes.
 const FRAME_BYTES_MAX: usize = 32;
@@ -30,16 +30,16 @@ const OVERLOAD: u16 = 1 << 6;
 const NOT_MEASURED: u16 = 1 << 7 | 1 << 9;
 const UNDER: u16 = 1 << 8;
 
-/// How far a question has got.
+/// The progress of a request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Stage {
-    /// The module is asked whether it is ready.
+    /// ENQ has been sent.
     #[default]
     Greeted,
-    /// It has an answer to an earlier question.
+    /// The module still holds the answer to an earlier request.
     HasOld,
     Asked,
-    /// The question was accepted: what comes now is its answer.
+    /// The request was acknowledged, so the next frame is its answer.
     Taken,
 }
 
@@ -111,7 +111,7 @@ impl Dialogue for Frames {
     }
 }
 
-/// Of the command, the error and the data.
+/// Interpret a body: command, error code and data.
 fn step_of(body: &[u8]) -> Step {
     let [STATE, error, data @ ..] = body else { return Step::Unclear("an answer is to another command".into()) };
     if *error != 0 {

@@ -1,9 +1,9 @@
 //! A scanner on a serial line, or on USB in serial mode: whole codes as they come.
 //!
-//! It may send at any time, so listening has no deadline; [`LineScanner::next`] may be dropped at any time without any
-//! loss. A lost line is reopened until it is back; the loss and the return are each reported once.
+//! It may send at any time, so listening has no deadline; [`LineScanner::next`] is cancel-safe. A lost line is reopened
+//! until it is back; the loss and the return are each reported once.
 //!
-//! Must never: make a code of half a code. What has no end after a moment was cut off by a pulled cable and is dropped.
+//! Must never: report a partial code. Input with no terminator after a second was cut off, and is dropped.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use super::WedgeSettings;
 use crate::port::{BytePort, Connector};
 
-/// Longer than any code of a shop; what is longer is noise, up to the next end of a code.
+/// Longer than any retail code. Longer input is noise, and is skipped up to the next terminator.
 const CODE_BYTES_MAX: usize = 512;
 /// A scanner sends a code in one go; between two of its bytes even a slow line needs a hundredth of this.
 const TORN_AFTER: Duration = Duration::from_secs(1);
@@ -130,7 +130,7 @@ impl Codes {
         self.bytes.extend_from_slice(bytes);
     }
 
-    /// The next whole code; what no code page of a scanner has is replaced.
+    /// The next complete code, with invalid UTF-8 replaced.
     pub fn next_code(&mut self) -> Option<String> {
         loop {
             let Some(end) = self.bytes.iter().position(|byte| matches!(byte, b'\r' | b'\n' | b'\t')) else {

@@ -23,7 +23,7 @@ pub struct Display {
     row: usize,
     /// False while the host speaks to a printer on the same line.
     is_selected: bool,
-    /// A command that has begun.
+    /// A partly received command.
     command: Vec<u8>,
 }
 
@@ -101,7 +101,7 @@ impl Display {
                 self.grid[self.row] = [b' '; COLUMNS];
                 self.column = 0;
             }
-            // What scrolls past ends with its last characters in the window; the first stay here, to be read.
+            // A real display scrolls to the end of the text; the emulator keeps the beginning, so that it can be read.
             [0x1B, 0x51, line @ (0x41 | 0x42 | 0x44), ref text @ .., 0x0D] => {
                 let row = &mut self.grid[usize::from(line == 0x42)];
                 *row = [b' '; COLUMNS];

@@ -1,8 +1,9 @@
-//! The control port of simulated devices, over HTTP: a page for people, and one address per word for scripts.
+//! The control port of simulated devices, over HTTP: a page for people, and one URL per command for scripts.
 //!
-//! `GET /` is the page: what the device shows, its faults as buttons, and its other words. `POST /WORD` sends a word,
-//! with the rest in the body as plain text or as a form: `slow 5s` to `/fault`. `GET /WORD` asks for what is shown.
-//! Answers are JSON, `{"ok": …}` or `{"error": a sentence}`; only `GET /picture` is an image: the latest output.
+//! `GET /` is the page: what the device shows, its faults as buttons, and its other commands. `POST /WORD` runs a
+//! command, with its arguments in the body as plain text or as a form: `slow 5s` to `/fault`. `GET /WORD` runs a
+//! read-only command. Answers are JSON, `{"ok": …}` or `{"error": a message}`; only `GET /picture` is an image: the
+//! latest output.
 //!
 //! Must never: accept connections from other machines, because anyone who reaches it can do anything with the device.
 
@@ -22,30 +23,30 @@ use crate::http::{self, Read, Request};
 const REQUEST_BYTES_MAX: usize = 8192;
 /// From the first byte of a request to the last of its answer.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// People and scripts that control one device at once.
+/// The limit on concurrent control connections.
 const CONTROLLERS_MAX: usize = 8;
-/// After a word a browser goes back to the page.
+/// Redirects a browser back to the page after a command.
 const SEE_PAGE: &str = "303 See Other";
 
-/// A device that can be told what goes wrong, and asked what it has done.
+/// A device that supports fault injection and inspection.
 pub trait Controlled: Clone + Send + Sync + 'static {
-    /// The words that it knows, for people: `fault WORD, put KILOGRAMS, stable or unstable`.
+    /// Its commands, as help text: `fault WORD, put KILOGRAMS, stable or unstable`.
     const WORDS: &'static str;
-    /// Those that only tell what it has done or what came out of it.
+    /// The read-only commands, whose results the page shows.
     const SHOWN: &'static [&'static str] = &[];
     /// Faults that it understands, besides `none`.
     const FAULTS: &'static [&'static str] = &[];
 
-    /// None: the word is not known.
+    /// Run a command; `None` if it is unknown.
     fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, String>>;
 
-    /// What came out of it last, as SVG.
+    /// Its latest printout, as SVG.
     fn picture(&self) -> Option<String> {
         None
     }
 }
 
-/// Listen for requests; returns the address and the work, which ends only with an error.
+/// Bind the control port. Returns its address and the server future, which ends only on an error.
 pub async fn listen(
     device: impl Controlled,
     address: SocketAddr,
@@ -73,7 +74,7 @@ pub async fn listen(
     Ok((bound, work))
 }
 
-/// Set something that is read from a word.
+/// Parse a command's argument and pass it to `set`.
 pub(super) fn set<T: std::str::FromStr<Err: std::fmt::Display>>(
     text: &str,
     set: impl FnOnce(T),
@@ -153,7 +154,7 @@ fn answer<D: Controlled>(device: &D, request: &Request<'_>) -> Answer {
     }
 }
 
-/// Of the text `slow 5s`, or of the form `fault=slow&value=5s`.
+/// The arguments in a body, which is plain text (`slow 5s`) or a form (`fault=slow&value=5s`).
 fn rest(body: &str) -> String {
     if !body.contains('=') {
         return body.trim().to_owned();
@@ -183,12 +184,12 @@ fn page<D: Controlled>(device: &D) -> String {
 
 const STYLE: &str = "body{font:16px sans-serif;margin:1em;max-width:60em}form{display:inline-block;margin:.2em}\
                      pre{background:#f4f4f4;padding:.5em;overflow:auto;max-height:30em}";
-/// What is shown follows the device; the forms stay as they are being filled in.
+/// Refreshes the displayed values every second without disturbing the forms.
 const SCRIPT: &str = "setInterval(()=>document.querySelectorAll('pre').forEach(async shown=>{\
                       const answer=await(await fetch('/'+shown.id)).json();\
                       shown.textContent=JSON.stringify(answer.ok,null,2)}),1000)";
 
-/// The button of a fault, with the field of what belongs to it.
+/// The button for a fault, with a field for its argument.
 fn fault_form(word: &str) -> String {
     let value = match word {
         "slow" => " <input name=value aria-label=time value=5s size=5>",
@@ -201,7 +202,7 @@ fn fault_form(word: &str) -> String {
     format!("<form method=post action=/fault>{button}{value}</form>\n")
 }
 
-/// The button of a word, with a field for each value that it takes.
+/// The button for a command, with a field for each argument.
 fn word_form(word: &str) -> String {
     let (word, values) = word.split_once(' ').unwrap_or((word, ""));
     let value = |what| format!(" <input name=value aria-label={what} placeholder={what} size=10>");

@@ -23,7 +23,7 @@ const PAPER_LINES_MAX: usize = 10_000;
 /// The faults that it can simulate.
 pub const FAULTS: &[&str] = &["paper_out", "offline", "no_answer", "no_answer_after_commit", "slow"];
 
-/// The simulated printer and all control over it.
+/// A handle for controlling and inspecting the simulated printer.
 pub type PrinterHandle = AtOnce<Printer>;
 
 #[derive(Debug, Default)]
@@ -32,7 +32,7 @@ pub struct Printer {
     fault: Fault,
     /// Pulses that were given to drawers.
     pulses: usize,
-    /// It tells its state unasked when something changes.
+    /// Automatic status reports are on.
     reports: bool,
     settings: Settings,
     line: String,
@@ -40,7 +40,7 @@ pub struct Printer {
     line_columns: usize,
     /// Data of a QR code that was stored and not yet printed.
     qr: Vec<u8>,
-    /// A command that has begun.
+    /// A partly received command.
     received: Vec<u8>,
 }
 
@@ -72,7 +72,7 @@ impl PrinterHandle {
         self.lock().pulses
     }
 
-    /// Its memory switch makes it tell its state unasked, until a host turns that off.
+    /// Turn automatic status reports on, as a memory switch would, until a host turns them off.
     pub fn report(&self) {
         self.lock().reports = true;
     }
@@ -113,7 +113,7 @@ impl Machine for Printer {
         }
         received.drain(..at);
         if received.len() > parser::COMMAND_BYTES_MAX {
-            tracing::warn!(bytes = received.len(), "a command without an end is thrown away");
+            tracing::warn!(bytes = received.len(), "discarding an unterminated command");
             received.clear();
         }
         self.received = received;
@@ -149,7 +149,7 @@ impl Printer {
             Command::PulseNow => self.pulses += 1,
             _ if !has_paper => {}
             Command::Pulse => self.pulses += 1,
-            // Somebody moves the lever of the paper meanwhile.
+            // Send a status report instead, as if somebody had moved the paper lever.
             Command::Printed(_) | Command::Proof(_) if self.fault == Fault::NoAnswer => self.tell_state(out),
             Command::Printed(_) | Command::Proof(_) if self.fault == Fault::NoAnswerAfterCommit => {
                 self.fault = Fault::None;
@@ -221,7 +221,7 @@ impl Printer {
         self.print(line);
     }
 
-    /// Something that takes the whole width: what is already in the line is printed first.
+    /// Print a full-width element, after flushing the current line.
     fn print_apart(&mut self, what: String) {
         if !self.line.is_empty() {
             self.end_line();

@@ -1,7 +1,7 @@
-//! What can go wrong with a simulated device, in the same words for all of them.
+//! Faults that can be injected into simulated devices, with the same names for all of them.
 //!
 //! A fault lasts until another is set, unless its description says that it ends by itself. Each simulator lists the
-//! words that it understands, and a fault that a person has typed is read with that list: see [`Fault::of`].
+//! faults that it supports, and user input is checked against that list: see [`Fault::of`].
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use strum::{IntoEnumIterator, VariantNames};
 
-/// Nobody waits longer for a device; a longer delay would be a device that is off.
+/// No driver waits longer; a longer delay would be the same as `offline`.
 const SLOW_MAX: Duration = Duration::from_secs(600);
 /// What a bank answers when it gives no better reason.
 const DECLINED_CODE: &str = "05";
@@ -25,13 +25,13 @@ pub enum Fault {
     PaperOut,
     /// Every answer is delayed by this much.
     Slow(Duration),
-    /// The same, and until then it does not even say that it is there, like some printers while they print.
+    /// Like `Slow`, but enquiries go unanswered too, as with some printers while they print.
     Deaf(Duration),
     /// A command is accepted and never answered. A payment terminal does not run it either, and the fault then ends.
     NoAnswer,
     /// The next command that changes something is done and its answer is lost; then the fault ends.
     NoAnswerAfterCommit,
-    /// Every nth question is lost, alternately before it is heard and after it is done.
+    /// Every nth exchange fails, losing the request and the answer in turn.
     Loses(u32),
     /// Every answer has a wrong checksum, or is not an answer at all where the protocol has no checksum.
     Garbage,
@@ -39,7 +39,7 @@ pub enum Fault {
     Refuse(u8),
     /// There is no room for one more record.
     MemoryFull,
-    /// More lies on the platform than it can carry.
+    /// The load exceeds the scale's capacity.
     Overload,
     /// The customer never comes: an operation waits until it is aborted.
     Hang,
@@ -53,7 +53,7 @@ pub struct NotFault {
 }
 
 impl Fault {
-    /// Read a fault for a device that understands only these words; every device understands `none`.
+    /// Parse a fault for a device that supports only the `known` ones. `none` is always accepted.
     pub fn of(text: &str, known: &[&str]) -> Result<Fault, NotFault> {
         read(text).filter(|fault| *fault == Fault::None || known.contains(&fault.word())).ok_or_else(|| NotFault {
             text: text.to_owned(),
@@ -61,7 +61,7 @@ impl Fault {
         })
     }
 
-    /// Without the code or the time that belongs to it.
+    /// The fault's name, without its argument.
     pub fn word(self) -> &'static str {
         self.into()
     }
@@ -96,7 +96,7 @@ pub fn with_value(word: &str) -> &str {
     }
 }
 
-/// A word, or a word and its value with a space or a colon between them. Older words of scripts are still accepted.
+/// Parse a name and an optional argument, separated by a space or a colon. Older names are accepted for scripts.
 fn read(text: &str) -> Option<Fault> {
     let (word, value) = match text.trim().split_once([' ', ':']) {
         Some((word, value)) => (word, Some(value.trim())),
@@ -112,9 +112,9 @@ fn read(text: &str) -> Option<Fault> {
     Some(match (fault, value) {
         (Fault::Slow(_), time) => Fault::Slow(read_time(time?)?),
         (Fault::Deaf(_), time) => Fault::Deaf(read_time(time?)?),
-        // One would be offline.
+        // Losing every exchange would be `offline`.
         (Fault::Loses(_), count) => Fault::Loses(count?.parse().ok().filter(|count| *count > 1)?),
-        // 00 would be a yes.
+        // Code 00 means success.
         (Fault::Refuse(_), code) => Fault::Refuse(u8::from_str_radix(code?, 16).ok().filter(|code| *code != 0)?),
         (fault, None) => fault,
         (_, Some(_)) => return None,

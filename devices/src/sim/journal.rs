@@ -7,7 +7,7 @@ use std::path::Path;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// Open the file, and hand out every event in it.
+/// Open the file and replay its events.
 pub(super) fn restore<E: DeserializeOwned>(path: &Path, mut apply: impl FnMut(E)) -> io::Result<File> {
     let file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
     let mut reader = BufReader::new(&file);
@@ -16,7 +16,7 @@ pub(super) fn restore<E: DeserializeOwned>(path: &Path, mut apply: impl FnMut(E)
     while reader.read_until(b'\n', &mut line)? > 0 {
         if line.last() != Some(&b'\n') {
             // The process was killed while writing it, so its answer was never sent.
-            tracing::warn!("the unfinished last line of the memory file is removed");
+            tracing::warn!("removing the incomplete last line of the memory file");
             file.set_len(whole)?;
             break;
         }

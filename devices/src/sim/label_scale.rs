@@ -25,7 +25,7 @@ mod control;
 mod listen;
 mod shelf;
 
-/// What a simulated scale speaks, for programs that know it beforehand; others take it from the list of protocols.
+/// A protocol chosen at compile time. Other callers take one from the list of protocols.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LabelScaleKind {
     ShtrihPrint,
@@ -34,18 +34,18 @@ pub enum LabelScaleKind {
     Mertech,
 }
 
-/// A simulated label scale and all control over it. Clones are the same device.
+/// A handle for controlling and inspecting a simulated label scale. Clones share the device.
 #[derive(Clone, Debug)]
 pub struct LabelScaleHandle {
     shared: Arc<Shared>,
-    /// How it speaks at its next link.
+    /// The transport of the connections that this handle serves.
     wire: Wire,
 }
 
 #[derive(Debug)]
 struct Shared {
     device: Mutex<Device>,
-    /// Counts up when every link is to be cut.
+    /// Incremented to drop all connections.
     cut: watch::Sender<u64>,
 }
 
@@ -55,14 +55,13 @@ struct Device {
     scale: Box<dyn Simulated>,
 }
 
-/// The memory of a scale that speaks one protocol.
+/// The protocol-specific part of a simulated scale.
 pub(crate) trait Simulated: Debug + Send {
     fn item(&self, plu: u32) -> Option<ScaleItem>;
 
     fn plus(&self) -> Vec<u32>;
 
-    /// What the barcode of this article carries; nothing if the scale is set to a layout that is not simulated. Most
-    /// are set by hand.
+    /// What this article's barcode encodes; `None` if the layout is not simulated. On most scales this is set by hand.
     fn barcode_value(&self, _item: &ScaleItem, shelf: &Shelf) -> Option<BarcodeValue> {
         Some(shelf.settings.barcode_value)
     }
@@ -71,14 +70,14 @@ pub(crate) trait Simulated: Debug + Send {
     fn hear(&mut self, talk: &mut Talk, shelf: &mut Shelf, bytes: &[u8], out: &mut Vec<u8>);
 }
 
-/// One host's end.
+/// The state of one host's connection.
 pub(crate) struct Talk {
     pub(crate) wire: Wire,
-    /// The host that speaks, where hosts share one socket.
+    /// The sender's address, when hosts share a socket.
     pub(crate) peer: Option<SocketAddr>,
     /// On a serial line: an answer that was not acknowledged.
     pub(crate) unread: Option<Vec<u8>>,
-    /// A frame whose end has not come.
+    /// A partly received frame.
     begun: Vec<u8>,
 }
 
@@ -87,7 +86,7 @@ impl Talk {
         Talk { wire, peer, unread: None, begun: Vec::new() }
     }
 
-    /// What the host has said in whole frames.
+    /// Decode the complete frames received so far.
     pub(crate) fn items<I>(&mut self, mut decoder: Frames<I>, bytes: &[u8]) -> Vec<I> {
         decoder.feed(&self.begun);
         decoder.feed(bytes);
@@ -126,7 +125,7 @@ impl LabelScaleHandle {
         self.device().shelf.is_busy = is_busy;
     }
 
-    /// Somebody begins to weigh an article, or has finished.
+    /// Select an article at the keypad, or clear the selection.
     pub fn select(&self, plu: Option<u32>) {
         self.device().shelf.selected = plu;
     }
@@ -185,13 +184,13 @@ impl LabelScaleHandle {
     }
 
     fn device(&self) -> MutexGuard<'_, Device> {
-        // A panic inside a command is a defect that its own test shows; the device goes on as a real one would.
+        // Ignore poisoning: a panic in a command fails its own test, and the device should keep running.
         let mut device = self.shared.device.lock().unwrap_or_else(PoisonError::into_inner);
         (device.shelf.now, device.shelf.instant) = (Local::now().naive_local(), Instant::now());
         device
     }
 
-    /// Take bytes, append the bytes that go out, and return how much later they go.
+    /// Process input and append the reply to `out`. Returns how long to delay the reply.
     fn feed(&self, talk: &mut Talk, bytes: &[u8], out: &mut Vec<u8>) -> Duration {
         let mut device = self.device();
         let Device { shelf, scale } = &mut *device;

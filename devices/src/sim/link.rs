@@ -8,14 +8,14 @@ use super::fault::Fault;
 use super::listen::{self, Emulated};
 use crate::port::{BytePort, Connector};
 
-/// As much as a port in memory holds.
+/// The capacity of an in-memory port.
 const READ_BYTES: usize = 4096;
 
 /// A device as a pure machine: bytes in, bytes out.
 pub trait Machine: Send + 'static {
     /// Take bytes and append the bytes that go out.
     fn feed(&mut self, bytes: &[u8], out: &mut Vec<u8>);
-    /// Another host is there, or the device is off: forget a command that was only begun.
+    /// Discard a partly received command, because a new host connected or the device is offline.
     fn begin_link(&mut self) {}
     fn fault(&self) -> Fault {
         Fault::None

@@ -14,27 +14,27 @@ use tokio::task::{AbortHandle, JoinSet};
 use crate::label_scale::Wire;
 use crate::port::{self, BytePort, Connector, Frame, PortAddress, SerialPort};
 
-/// Hosts at once; a real device has one, a test that reconnects has the old link for a moment.
+/// The limit on concurrent connections. A real device has one, but a reconnecting test briefly has two.
 const LINKS_MAX: usize = 8;
-/// The speed in the address of a pseudo-terminal, which has none.
+/// A nominal baud rate for the address of a pseudo-terminal.
 const PTY_BAUD: u32 = 115_200;
 
 /// A device that serves one host at the other end of a port, until the link ends.
 pub trait Emulated: Clone + Send + Sync + 'static {
     fn serve(&self, port: impl BytePort + 'static) -> impl Future<Output = ()> + Send;
 
-    /// The same device at this kind of line, if that changes how it speaks.
+    /// A handle to the same device for this transport, if its framing depends on that.
     fn over(&self, _: Wire) -> Self {
         self.clone()
     }
 
-    /// Listen for datagrams; nothing if the device takes none.
+    /// Listen for datagrams; `None` if the device does not use them.
     fn listen_datagrams(&self, _: SocketAddr) -> impl Future<Output = io::Result<Option<Listening>>> + Send {
         std::future::ready(Ok(None))
     }
 }
 
-/// A link that is open for hosts until this is dropped.
+/// A listener, closed on drop.
 #[derive(Debug)]
 pub struct Listening {
     address: PortAddress,
@@ -119,13 +119,13 @@ async fn accept(device: impl Emulated, listener: TcpListener) {
                     continue;
                 }
                 if let Err(error) = stream.set_nodelay(true) {
-                    tracing::warn!(%peer, %error, "the link is slower than it could be");
+                    tracing::warn!(%peer, %error, "cannot set TCP_NODELAY");
                 }
                 let device = device.clone();
                 links.spawn(async move { device.serve(stream).await });
             }
             Err(error) => {
-                tracing::error!(%error, "the simulated device takes no more links");
+                tracing::error!(%error, "the simulated device stopped accepting connections");
                 return;
             }
         }

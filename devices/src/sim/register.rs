@@ -16,11 +16,11 @@ use memory::{DOCUMENTS_MAX, Event, Memory, Operation, PAYMENT_TYPES, StoredDocum
 pub(crate) mod handle;
 pub(crate) mod memory;
 
-/// Printed lines that are kept to be looked at: a few long receipts.
+/// How many printed lines are kept for inspection: a few long receipts.
 const PRINTED_LINES_MAX: usize = 10_000;
-/// The manufacturer's number of every simulated device.
+/// The serial number of every simulated device.
 pub(crate) const SERIAL: u32 = 12_345;
-/// A shift may not be longer.
+/// The maximum length of a shift.
 const SHIFT_MAX: TimeDelta = TimeDelta::hours(24);
 
 /// The identity of the simulated device.
@@ -28,9 +28,9 @@ const SHIFT_MAX: TimeDelta = TimeDelta::hours(24);
 pub struct EmulatorSettings {
     /// Number of the fiscal storage, 16 digits.
     pub storage: String,
-    /// The one that it is registered for: it refuses any other.
+    /// The tax system that it is registered for; it refuses any other.
     pub tax_system: TaxSystem,
-    /// Who may use it, where it has a web server that asks.
+    /// The login that its web server requires, if any.
     pub login: Option<Login>,
 }
 
@@ -40,10 +40,10 @@ impl Default for EmulatorSettings {
     }
 }
 
-/// Why a registrar does not do what it was told.
+/// Why a registrar refuses a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Denied {
-    /// A shift is opened that is open, or closed that is closed.
+    /// Opening a shift that is already open, or closing one that is closed.
     WrongShiftState,
     ShiftClosed,
     ShiftExpired,
@@ -54,7 +54,7 @@ pub(crate) enum Denied {
     NotEnoughCash,
 }
 
-/// A receipt that waits for its last check. Payments are by type, cash as the customer gave it.
+/// A receipt before final validation. Payments are by type, with cash as tendered.
 #[derive(Debug)]
 pub(crate) struct NewReceipt {
     pub(crate) operation: Operation,
@@ -63,7 +63,7 @@ pub(crate) struct NewReceipt {
     pub(crate) total: Money,
 }
 
-/// The document that was made of it.
+/// The result of storing a document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Made {
     pub(crate) number: u32,
@@ -75,7 +75,7 @@ pub(crate) struct Made {
 pub struct CashRegister {
     pub(crate) settings: EmulatorSettings,
     pub(crate) memory: Memory,
-    /// Events that the shell has not yet written down; nothing is kept for a device without a file.
+    /// Events not yet saved to the memory file; `None` if there is no file.
     pub(crate) unsaved: Option<Vec<Event>>,
     /// Name of the cashier for the next document.
     pub(crate) cashier: String,
@@ -121,7 +121,7 @@ impl CashRegister {
         Ok(made)
     }
 
-    /// Whether [`CashRegister::register`] would make a document: its change.
+    /// Validate a receipt as [`CashRegister::register`] would, and return the change due.
     pub(crate) fn check(&self, receipt: &NewReceipt) -> Result<Money, Denied> {
         self.working_shift()?;
         let NewReceipt { operation, lines, payments, total } = receipt;
@@ -184,7 +184,7 @@ impl CashRegister {
         self.printed.push_back(line);
     }
 
-    /// A document may be made in the shift.
+    /// Check that the shift is open and has not expired.
     pub(crate) fn working_shift(&self) -> Result<(), Denied> {
         if !self.memory.is_shift_open() {
             return Err(Denied::ShiftClosed);

@@ -1,7 +1,7 @@
-//! Simulated checkout scales: one platform, and what each protocol says of it.
+//! Simulated checkout scales: one platform, and how each protocol reports its load.
 //!
-//! A protocol is one function: the platform and the host's unanswered bytes go in, the bytes of the scale come out.
-//! All of them have two digits of whole kilograms and a division of one gram.
+//! A protocol is one function: the platform and the host's unanswered bytes go in, the bytes of the scale come out. All
+//! of them have two digits of whole kilograms and a division of one gram.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -17,13 +17,13 @@ use crate::port::{BytePort, Connector};
 
 /// The largest weight that the digits can show.
 const CAPACITY: Quantity = Quantity::from_thousandths(99_999);
-/// The longest word of a host is shorter.
+/// Longer than any request.
 const HEARD_BYTES_MAX: usize = 64;
 
 /// The faults that it can simulate.
 pub const FAULTS: &[&str] = &["offline", "garbage", "overload", "slow"];
 
-/// A platform and all control over it. Clones are the same one.
+/// A handle for controlling the load on a scale. Clones share the platform.
 #[derive(Clone, Debug, Default)]
 pub struct Platform {
     load: Arc<Mutex<Load>>,
@@ -87,7 +87,7 @@ impl Load {
         if self.fault == Fault::Garbage { sum ^ 0x40 } else { sum }
     }
 
-    /// What it shows.
+    /// The net weight.
     fn grams(&self) -> i32 {
         i32::try_from((self.gross - self.tare).thousandths()).unwrap_or(i32::MAX)
     }
@@ -97,8 +97,8 @@ impl Load {
     }
 }
 
-/// What a protocol makes of the bytes that came: how many of them it has used, and what it answers. The flag is false
-/// when the scale is switched on, and the protocol's own from then on.
+/// A protocol: appends its answer to the input and returns the number of bytes consumed. The flag is the protocol's own
+/// state, false at power-on.
 pub(crate) type Speech = fn(&Load, &mut bool, &[u8], &mut Vec<u8>) -> usize;
 
 struct Device {
@@ -253,7 +253,7 @@ pub(crate) fn massa_100(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u
     ASKED.len()
 }
 
-/// It ignores questions until it has been asked whether it is ready.
+/// Requests are ignored until the first ENQ.
 pub(crate) fn pos2(load: &Load, is_greeted: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
     match heard {
         [0x05, ..] => {

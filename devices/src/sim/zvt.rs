@@ -3,8 +3,8 @@
 //! Owns the ledger of what it approved, as the bank would; a till reaches it only through the bytes of the protocol. A
 //! restart keeps the ledger, if a memory file is given, and loses an operation that was not approved yet.
 //!
-//! Files: `machine` speaks the protocol, `answer` is what it tells, `ledger` is what the bank keeps, `listen` moves the
-//! bytes, `control` is what its control port knows.
+//! Files: `machine` speaks the protocol, `answer` builds its reports, `ledger` is what the bank keeps, `listen` moves
+//! the bytes, `control` has the control port commands.
 
 use std::fs::File;
 use std::io;
@@ -47,7 +47,7 @@ impl Default for TerminalSettings {
     }
 }
 
-/// The simulated terminal and all control over it. Clones are the same device; it lives as long as one of them.
+/// A handle for controlling and inspecting the terminal. Clones share it, and it lives until the last is dropped.
 #[derive(Clone, Debug)]
 pub struct TerminalHandle {
     shared: Arc<Shared>,
@@ -58,7 +58,7 @@ struct Shared {
     device: Mutex<Device>,
     /// True while an operation waits for its customer or its bank.
     working: watch::Sender<bool>,
-    /// Counts up when every link is to be cut.
+    /// Incremented to drop all connections.
     cut: watch::Sender<u64>,
 }
 
@@ -111,7 +111,7 @@ impl TerminalHandle {
         self.with(|machine, _| machine.ledger.totals())
     }
 
-    /// Somebody closes the day with the keys of the terminal. False: only the till may.
+    /// Close the day from the terminal's keypad. False if only the till may do that.
     pub fn close_day(&self) -> bool {
         self.with(|machine, _| machine.close_day())
     }
@@ -129,11 +129,11 @@ impl TerminalHandle {
     }
 
     fn device(&self) -> MutexGuard<'_, Device> {
-        // A panic inside a command is a defect that its own test shows; the device goes on as a real one would.
+        // Ignore poisoning: a panic in a command fails its own test, and the device should keep running.
         self.shared.device.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Use the machine after it has done what is due by now, and save what it did.
+    /// Finish any work that is due, run `act`, and save the resulting events.
     fn with<T>(&self, act: impl FnOnce(&mut Machine, Now) -> T) -> T {
         let mut device = self.device();
         let Device { machine, file, .. } = &mut *device;
@@ -155,7 +155,7 @@ impl TerminalHandle {
         Conversation::new(device.links)
     }
 
-    /// Take bytes, append the bytes that go out at once; answers when [`TerminalHandle::tick`] is due.
+    /// Process input and append the immediate reply. Returns when [`TerminalHandle::tick`] is next due.
     fn feed(&self, conversation: &mut Conversation, bytes: &[u8], out: &mut Vec<u8>) -> Option<Instant> {
         self.with(|machine, now| {
             machine.feed(conversation, bytes, now, out);

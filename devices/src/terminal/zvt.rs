@@ -1,7 +1,7 @@
 //! Driver of payment terminals that speak ZVT (the ECR protocol) over any byte port.
 //!
-//! Invariants: a request that moves money is sent once; a yes counts only if the terminal reported result 0, the asked
-//! amount and a receipt number, and ended with a completion; anything less is [`TerminalError::NoAnswer`].
+//! Invariants: a request that moves money is sent once; an approval counts only if the terminal reported result 0, the
+//! requested amount and a receipt number, and ended with a completion; anything less is [`TerminalError::NoAnswer`].
 //!
 //! The reference of an approval is its receipt and trace number, "0123/000001": a reversal needs the first. The mark is
 //! that of the last operation, whether it was approved or not. The terminal is told at registration that only the till
@@ -35,7 +35,7 @@ mod request;
 
 /// The mark of a terminal that has done nothing yet.
 const NO_MARK: &str = "none";
-/// Bits of the question for the last operation: it is reported, and its slip is left out.
+/// Service bits for querying the last operation: send its status, and omit its slip.
 const SERVICE_STATUS: u8 = 1;
 const SERVICE_NO_SLIP: u8 = 1 << 1;
 
@@ -99,7 +99,7 @@ impl Zvt {
     }
 
     async fn ask(&mut self, request: &TerminalRequest, cancel: &Cancel) -> Result<Approval, TerminalError> {
-        // From here on a request to stop is heard, even while the terminal is being reached.
+        // Subscribe now, so that a cancellation while connecting is not missed.
         let mut asked = pin!(cancel.asked());
         let mut is_asked = (&mut asked).now_or_never().is_some();
         let packet = request::packet(request, self.link.currency)?;
@@ -139,7 +139,7 @@ impl Zvt {
         }
     }
 
-    /// A terminal that tells of no operation may have done none, or may not be able to tell: its sums show which.
+    /// A terminal that reports no last operation has either done none or cannot report it. Its totals show which.
     async fn without_last(&mut self, mark: &str) -> Result<Outcome, TerminalError> {
         if mark == NO_MARK && self.day_sums().await? == TerminalTotals::default() {
             return Ok(Outcome::Nothing);
@@ -198,7 +198,7 @@ fn judge(report: Report, request: &TerminalRequest, currency: u16) -> Result<App
     let result = report.status.as_ref().map(|status| status.result);
     let code = match (result, report.abort) {
         (Some(0), None) => 0,
-        // A yes that ends like a no, or a no that ends like a yes: only the terminal's memory tells which is true.
+        // The result and the final packet disagree, so only querying the last operation can settle the outcome.
         (Some(0), Some(_)) | (Some(_), None) | (None, None) => return Err(TerminalError::NoAnswer),
         (Some(code), Some(_)) | (None, Some(code)) => code,
     };
@@ -209,7 +209,7 @@ fn judge(report: Report, request: &TerminalRequest, currency: u16) -> Result<App
                 Ok(approval(receipt, status, report.slip))
             }
             _ => {
-                tracing::warn!(?status, ?request, "the payment terminal approved something else");
+                tracing::warn!(?status, ?request, "the payment terminal's approval does not match the request");
                 Err(TerminalError::NoAnswer)
             }
         },
@@ -227,7 +227,7 @@ fn approval(receipt: u16, status: Status, slip: Vec<String>) -> Approval {
     }
 }
 
-/// Another amount or currency than was asked for, if the terminal tells them.
+/// Whether the terminal reports an amount or currency other than the requested one.
 fn differs(status: &Status, request: &TerminalRequest, asked: u16) -> bool {
     status.amount.is_some_and(|amount| amount != request.amount)
         || status.currency.is_some_and(|currency| currency != u64::from(asked))
@@ -267,7 +267,7 @@ fn no_totals() -> TerminalError {
     TerminalError::Protocol { what: "tell its totals".into() }
 }
 
-/// No money has been asked for yet.
+/// The error for a failure before any payment request was sent.
 fn before_asked(trouble: Trouble) -> TerminalError {
     match trouble {
         Trouble::Lost => TerminalError::Offline { reason: "it does not answer".into() },
@@ -275,7 +275,7 @@ fn before_asked(trouble: Trouble) -> TerminalError {
     }
 }
 
-/// The request may be on its way.
+/// The error for a failure when the request may have been sent.
 fn after_asked(trouble: Trouble) -> TerminalError {
     match trouble {
         Trouble::Unreachable(reason) => TerminalError::Offline { reason },
@@ -285,7 +285,7 @@ fn after_asked(trouble: Trouble) -> TerminalError {
     }
 }
 
-/// What became of an operation is being asked.
+/// The error for a failure while querying an operation's outcome.
 fn unclear(trouble: Trouble) -> TerminalError {
     match trouble {
         Trouble::Busy => TerminalError::NoAnswer,

@@ -1,4 +1,4 @@
-//! What ATOL's web server answers: values and errors from the results of tasks. Pure.
+//! Parses the task results of ATOL's web server into values and errors. Pure.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -29,7 +29,7 @@ pub struct TaskResult<T = IgnoredAny> {
     result: Option<T>,
 }
 
-/// Why something was not done; also for a request that the server does not accept.
+/// The error of a task, or of a request that the server rejects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 struct Reason {
@@ -48,9 +48,9 @@ pub enum Status {
     Interrupted,
     /// Not done, because somebody cancelled the request.
     Canceled,
-    /// The server has lost the device and does not know yet what became of it.
+    /// The server lost its connection to the device and does not know the task's outcome yet.
     Blocked,
-    /// An undocumented word: it tells us nothing.
+    /// An undocumented status: the outcome is unknown.
     #[serde(other)]
     Unknown,
 }
@@ -63,7 +63,7 @@ pub(super) struct Storage {
     pub(super) shift: Shift,
 }
 
-/// How far the tasks of a request have got. Their data is read later, so bad data cannot hide that they are finished.
+/// The status of each task. Their data is parsed later, so that malformed data cannot hide that they have finished.
 pub fn results(body: &[u8]) -> Result<Vec<TaskResult>, FiscalError> {
     read(body)
 }
@@ -102,7 +102,7 @@ pub fn state(body: &[u8]) -> Result<FiscalState, FiscalError> {
     })
 }
 
-/// The proof of a document, and its total if it has one.
+/// The fiscal sign of a document, and its total if it has one.
 pub fn made(body: &[u8]) -> Result<(FiscalSign, Option<Money>), FiscalError> {
     let params = take(&mut read(body)?, 0, "fiscalParams", |told| told.fiscal_params)?;
     let sign = FiscalSign {
@@ -231,7 +231,7 @@ struct Results<T> {
     results: Vec<TaskResult<T>>,
 }
 
-/// No more results than a request has tasks, whatever arrives.
+/// Deserialise a list of at most [`RESULTS_MAX`] entries.
 fn few<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<T>, D::Error> {
     struct Few<T>(PhantomData<T>);
     impl<'de, T: Deserialize<'de>> Visitor<'de> for Few<T> {

@@ -1,9 +1,9 @@
 //! Simulator of an ATOL registrar behind the web server of its driver 10.
 //!
-//! Owns the documents it has made and the results of the requests it has heard; a till reaches them only through HTTP.
-//! A restart keeps what was stored, if a memory file is given, and forgets the requests.
+//! Owns the documents it has made and the results of the requests it has received; a till reaches them only through
+//! HTTP. A restart keeps what was stored, if a memory file is given, and forgets the requests.
 //!
-//! Files: `server` keeps requests by their ids, `tasks` does what they ask.
+//! Files: `server` keeps requests by their ids, `tasks` executes them.
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::Instant;
@@ -21,14 +21,14 @@ pub use server::Server;
 mod server;
 mod tasks;
 
-/// One read takes the usual request.
+/// Enough for a typical request in one read.
 const READ_BYTES: usize = 4096;
 
 /// While answers are held back a task is done, but its result is not available.
 pub type AtolHandle = RegistrarHandle<Server>;
 
 impl AtolHandle {
-    /// What goes out for what came in; None while more is needed.
+    /// `None` while the request is incomplete; `Some(None)` if the request or its answer is lost.
     fn answer(&self, bytes: &[u8]) -> Option<Option<Vec<u8>>> {
         match http::read_request(bytes, BODY_BYTES_MAX) {
             Read::Whole(request) => {

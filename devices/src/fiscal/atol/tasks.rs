@@ -1,4 +1,4 @@
-//! What is asked of ATOL's web server: JSON tasks from receipts. Pure.
+//! Builds the JSON tasks for ATOL's web server. Pure.
 //!
 //! Money and quantities are JSON numbers in roubles and units. They are written from and read into their decimal text,
 //! so no sum is ever computed with a float.
@@ -16,7 +16,7 @@ use uuid::Uuid;
 use super::answers::Storage;
 use crate::fiscal::{FiscalError, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt, LineMark, TaxSystem, prices};
 
-/// Requests are put here, and their results asked for below it.
+/// Requests are posted to this path; results are polled at `PATH/ID`.
 pub(crate) const REQUESTS: &str = "/api/v2/requests";
 /// The largest sum of the tax format, in kopecks. Its decimal text survives a conversion to a float and back.
 const MONEY_MAX: i64 = 0xFF_FFFF_FFFF;
@@ -31,8 +31,8 @@ pub(super) fn request(id: Uuid, tasks: &[Value]) -> Vec<u8> {
     json!({ "uuid": id, "request": tasks }).to_string().into_bytes()
 }
 
-/// The key of a task that makes a document: the same for the same task while the storage has not moved on, even after a
-/// restart. Each `attempt` follows one that was certainly refused.
+/// The idempotency key of a task that makes a document. It stays the same, even across restarts, until the storage has
+/// a new document. `attempt` increases only after a definite refusal.
 pub(super) fn document_id(storage: &Storage, attempt: u32, task: &Value) -> Uuid {
     let name = format!("{} {} {attempt} {task}", storage.device, storage.last_document);
     Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes())
@@ -116,7 +116,7 @@ pub(super) fn receipt(
     Ok(task)
 }
 
-/// What the device is told about a marked unit.
+/// The marking parameters of a unit.
 fn unit(kind: FiscalKind, code: &str) -> Value {
     let planned = match kind {
         FiscalKind::Sale => "itemPieceSold",
@@ -140,7 +140,7 @@ fn position(line: &FiscalLine) -> Result<Value, FiscalError> {
     }
     check_money(line.amount)?;
     check_money(line.price)?;
-    // Of tag 2108.
+    // Values of tag 2108.
     let unit = match line.unit {
         Unit::Piece => 0,
         Unit::Kilogram => 11,
@@ -194,7 +194,7 @@ fn check_money(amount: Money) -> Result<(), FiscalError> {
     }
 }
 
-/// The decimal text of a value is a JSON number.
+/// A JSON number from a value's decimal text.
 pub(crate) fn number(value: impl ToString) -> Value {
     value.to_string().parse::<Number>().map_or(Value::Null, Value::Number)
 }

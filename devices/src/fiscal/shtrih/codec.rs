@@ -24,7 +24,7 @@ pub enum Item {
     Frame(Vec<u8>),
     /// A frame with a wrong checksum; its bytes are discarded.
     BadFrame,
-    /// A run of bytes that do not begin anything.
+    /// A run of bytes that are neither control bytes nor part of a frame.
     Garbage,
 }
 

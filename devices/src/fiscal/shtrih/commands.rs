@@ -13,9 +13,10 @@ use crate::fiscal::{
 };
 use crate::text;
 
-/// The system administrator. The fiscal storage answers only to it, and the operator who opens a receipt must close it.
+/// The system administrator's password. Fiscal storage commands require it, and the operator who opens a receipt must
+/// also close it.
 const PASSWORD: u32 = 30;
-/// The field of one printed line.
+/// The width of a printed line.
 pub(crate) const PRINT_WIDTH: usize = 40;
 /// The longest name of an item that the command takes.
 const ITEM_NAME_MAX: usize = 128;
@@ -29,7 +30,7 @@ const MONEY_MAX: i64 = 0xFF_FFFF_FFFE;
 const QUANTITY_THOUSANDTHS_MAX: i64 = 0xFFFF_FFFF_FFFF / 1000;
 /// Full payment at the moment of sale, tag 1214.
 const PAYMENT_METHOD_FULL: u8 = 4;
-/// Goods, and goods with a code of marking: tag 1212.
+/// Values of tag 1212: goods, and marked goods.
 const SUBJECT_GOODS: u8 = 1;
 const SUBJECT_MARKED_GOODS: u8 = 33;
 const DEPARTMENT: u8 = 1;
@@ -39,7 +40,7 @@ const PAYMENT_TYPES: usize = 16;
 const TAX_GROUPS: usize = 6;
 /// With 5 % and 7 %, and their computed rates. Devices that know these rates have a command of their own for them.
 const TAX_GROUPS_WITH_NEWER: usize = 10;
-/// Measure of a quantity, and its values for pieces and for kilograms.
+/// The tag for the unit of measure, and its values for pieces and kilograms.
 pub(crate) const TAG_MEASURE: u16 = 2108;
 const MEASURE_PIECE: u8 = 0;
 const MEASURE_KILOGRAM: u8 = 11;
@@ -49,12 +50,12 @@ const MEASURE_KILOGRAM: u8 = 11;
 pub(crate) struct Command {
     pub(crate) code: u16,
     pub(crate) name: &'static str,
-    /// May be sent again when its answer is lost, because a second run has no further effect.
+    /// Idempotent, so it may be resent when its answer is lost.
     pub(crate) repeatable: bool,
     pub(crate) timeout: Duration,
 }
 
-/// A question is answered from memory.
+/// Queries are answered from memory.
 const ASKED: Duration = Duration::from_secs(5);
 /// A printing command ends when the paper has moved; the vendor's own driver waits just as long.
 const PRINTED: Duration = Duration::from_secs(30);
@@ -71,7 +72,7 @@ const fn act(code: u16, name: &'static str, timeout: Duration) -> Command {
     Command { code, name, repeatable: false, timeout }
 }
 
-/// A code is checked by the fiscal storage, which may ask the state's system.
+/// A code is checked by the fiscal storage, which may ask the national marking system.
 const MARK_CHECKED: Duration = Duration::from_secs(40);
 
 pub(crate) static SHORT_STATUS: Command = ask(0x10, "short status");
@@ -171,8 +172,8 @@ const GROUP_5_PERCENT: u8 = 129;
 const GROUP_7_PERCENT: u8 = 130;
 
 /// The tax group of a line: one bit each, except for the newer rates. The base rate is one group: a device switches it
-/// from 20 to 22 % by itself on the day of the law, as long as its table 17 has 1 in field 71, which is the factory
-/// setting.
+/// from 20 to 22 % by itself on the day the law takes effect, as long as its table 17 has 1 in field 71, which is the
+/// factory setting.
 fn tax_group(rate: VatRate) -> Result<u8, FiscalError> {
     match rate {
         VatRate::Percent { hundredths: 2000 | 2200 } => Ok(1),
@@ -282,7 +283,7 @@ pub(crate) fn put_tag(tag: u16, body: &mut Vec<u8>, write: impl FnOnce(&mut Vec<
     body[length_at..length_at + 2].copy_from_slice(&length.to_le_bytes());
 }
 
-/// Reads an answer from its front; an answer that is too short is always the same error.
+/// A cursor over an answer. Reading past its end always gives the same error.
 #[derive(Debug)]
 pub(crate) struct Answer<'a> {
     command: &'static Command,
@@ -333,9 +334,9 @@ impl<'a> Answer<'a> {
     }
 }
 
-/// A found document: type, whether the tax operator has confirmed it, date and time (5, year first), number (4), fiscal
-/// sign (4); then for a receipt the operation (1 sale, 2 sale return, 3 buy, 4 buy return) and the sum (5), and for
-/// opening and closing a shift its number (2).
+/// Parse a stored document: type, whether the fiscal data operator has confirmed it, date and time (5, year first),
+/// number (4), fiscal sign (4); then for a receipt the operation (1 sale, 2 sale return, 3 buy, 4 buy return) and the
+/// sum (5), and for opening and closing a shift its number (2).
 pub(crate) fn read_document(mut answer: Answer<'_>) -> Result<FiscalDocument, FiscalError> {
     let kind = answer.byte()?;
     answer.bytes(1 + 5)?;

@@ -53,7 +53,7 @@ impl Speech for Shtrih {
                 let number = u8::from_str_radix(rest, 16).map_err(no_number);
                 number.map(|number| json!(self.registrar.counter(number)))
             }
-            // While the next document is printed.
+            // The paper runs out during the next document.
             "run_out" => {
                 self.registrar.roll = Roll::Ends;
                 Ok(Value::Null)

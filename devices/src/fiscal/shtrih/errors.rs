@@ -13,7 +13,7 @@ pub(crate) fn text(command: u16, code: u8) -> &'static str {
     let storage = command > 0xFF;
     let marks = [CHECK_MARK.code, BIND_MARK.code, KEEP_MARK.code].contains(&command);
     match code {
-        // Reasons of the fiscal storage from 32h on come 6Eh higher.
+        // Fiscal storage errors from 32h up are reported with an offset of 6Eh.
         0xA0 if storage => "the device is not allowed to handle marked goods; call the service centre",
         0xA1 if marks => "the steps of the check came in the wrong order; scan the unit again",
         0xA2 if storage => "the device does not accept marked goods for now; restore its connection",

@@ -15,13 +15,13 @@ use super::errors;
 use crate::fiscal::FiscalError;
 use crate::port::{self, BytePort, Connector};
 
-/// Questions to an idle device before it counts as unreachable; each waits for [`Timing::enquiry`].
+/// Unanswered ENQs before the device counts as unreachable; each waits for [`Timing::enquiry`].
 const ENQUIRIES_MAX: u32 = 3;
 /// How many times a refused frame is sent; the protocol allows ten.
 const FRAMES_MAX: u32 = 10;
 /// How many times a garbled answer is requested again.
 const REPEATS_MAX: u32 = 10;
-/// Two frames of the longest kind fit, so one read takes whatever a device has to say.
+/// Room for two frames of the maximum length, so that one read is enough.
 const READ_BYTES: usize = 1024;
 /// Between two checks whether printing has ended; the vendor's drivers check just as often.
 const PRINTING_POLL: Duration = Duration::from_millis(10);
@@ -31,12 +31,12 @@ const PRINTING_POLL: Duration = Duration::from_millis(10);
 pub struct Timing {
     /// For the answer to one control byte.
     pub enquiry: Duration,
-    /// Silence after which we ask for an expected answer, to find out early that it is lost.
+    /// How long to wait for an answer before sending ENQ, to detect a lost answer early.
     pub look: Duration,
-    /// Silence inside a frame that ends it, and silence that proves the line quiet.
+    /// The inter-byte timeout: this much silence aborts a frame, or shows that the line is quiet.
     pub byte: Duration,
-    /// Silence allowed to a device that has accepted a command, unless the command allows less: some say nothing while
-    /// they print.
+    /// How long a device may be silent after accepting a command, unless the command's timeout is shorter. Some do not
+    /// respond while they print.
     pub working: Duration,
 }
 
@@ -62,7 +62,7 @@ pub(super) struct Link {
     answer: Vec<u8>,
 }
 
-/// What an idle device or one with an answer says.
+/// The device's reply to ENQ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Presence {
     Idle,
@@ -87,11 +87,11 @@ enum Read {
     Nothing,
 }
 
-/// What became of a command after a disturbance.
+/// The outcome of a command after a line error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Recovered {
     Answer,
-    /// The device holds nothing and has said so twice.
+    /// The device has reported twice that it has no pending answer.
     Idle,
     Nothing,
 }
@@ -147,7 +147,7 @@ impl Link {
         })
     }
 
-    /// One command to one answer in `self.answer`.
+    /// Send one command and leave its answer in `self.answer`.
     async fn exchange(&mut self, command: &'static Command, body: &[u8]) -> Result<(), FiscalError> {
         if body.len() > codec::BODY_MAX {
             return Err(FiscalError::Protocol { what: format!("\"{}\" is longer than a frame", command.name) });
@@ -170,7 +170,7 @@ impl Link {
                     _ => return Err(FiscalError::NoAnswer { command: command.name }),
                 },
             }
-            tracing::warn!(command = command.name, "the fiscal device is asked again");
+            tracing::warn!(command = command.name, "resending a command to the fiscal device");
         }
         if command.repeatable {
             Err(FiscalError::NoAnswer { command: command.name })
@@ -195,8 +195,8 @@ impl Link {
         }
     }
 
-    /// After a disturbance: take the answer that the device holds for us, if it holds one. A device that has accepted
-    /// the command may be silent while it works.
+    /// After a line error, fetch the device's pending answer, if any. A device that has accepted the command may be
+    /// silent while it works.
     async fn recover(&mut self, command: &'static Command, is_taken: bool) -> Recovered {
         let now = Instant::now();
         let (deadline, working) = (now + command.timeout, now + command.timeout.min(self.timing.working));
@@ -218,7 +218,7 @@ impl Link {
                         Read::Nothing => return Recovered::Nothing,
                     }
                 }
-                // The question itself may have been garbled, so one "idle" proves nothing.
+                // The ENQ itself may have been garbled, so one "idle" proves nothing.
                 Presence::Idle if idle == 1 => return Recovered::Idle,
                 Presence::Idle => idle += 1,
                 Presence::Unclear => silent += 1,
@@ -264,7 +264,7 @@ impl Link {
         }
     }
 
-    /// The next frame into `self.answer`, acknowledged if it is good and refused if it is not.
+    /// Read the next frame into `self.answer`, and reply with ACK or NAK.
     async fn read_frame(&mut self, patience: Duration) -> Read {
         match self.hear(patience).await {
             Some(Item::Frame(answer)) => {
@@ -282,7 +282,7 @@ impl Link {
         }
     }
 
-    /// The next item. Silence inside a frame makes the frame bad.
+    /// The next item; `None` on a timeout or a lost port. A timeout inside a frame gives a bad frame.
     async fn hear(&mut self, patience: Duration) -> Option<Item> {
         if let Some(item) = self.decoder.next_item() {
             return Some(item);
@@ -322,7 +322,7 @@ impl Link {
         self.decoder.clear();
     }
 
-    /// Discard what has come since the last answer, without waiting. False if the port is found to be gone.
+    /// Discard pending input without waiting. False if the port turns out to be closed.
     fn forget_heard(&mut self) -> bool {
         self.decoder.clear();
         port::forget_heard(&mut self.port)

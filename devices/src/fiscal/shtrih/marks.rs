@@ -15,7 +15,7 @@ const CHECK_HEAD_BYTES: usize = 2 + 4 + 4;
 const CODE_BYTES_MAX: usize = codec::BODY_MAX - CHECK_HEAD_BYTES;
 /// The longest group of tags that one command carries.
 const TAGS_BYTES_MAX: usize = 250;
-/// The answer of the state's system: whose rule, of which day and number, and what it says.
+/// Tags of the marking system's permission: the agency, the date and number of its decree, and the value.
 const TAG_PERMISSION: u16 = 1260;
 const TAG_PERMISSION_AGENCY: u16 = 1262;
 const TAG_PERMISSION_DAY: u16 = 1263;
@@ -85,7 +85,7 @@ fn put_check(kind: FiscalKind, code: &str, body: &mut Vec<u8>) {
     body.extend_from_slice(code.as_bytes());
 }
 
-/// What the storage found by itself and, if the state's system was asked, what it said.
+/// Parse the storage's local check and, if there was one, the marking system's online check.
 fn read_check(mut answer: Answer<'_>) -> Result<MarkCheck, FiscalError> {
     let local = answer.byte()?;
     // Why it was not checked, and the type of the code.
@@ -96,7 +96,7 @@ fn read_check(mut answer: Answer<'_>) -> Result<MarkCheck, FiscalError> {
         _ if answer.byte()? != 0 => 0,
         _ => answer.byte()?,
     };
-    // The state's system knows better whether the signature is good.
+    // The online verdict on the signature overrides the local one.
     Ok(MarkCheck { result: if online & 1 == 0 { local & 0b11 | online } else { online }, kept: false })
 }
 

@@ -1,5 +1,4 @@
-//! What an operator does at a Shtrih registrar apart from trade: its identity, its clock, the lines above its receipts,
-//! printing once more. No till asks for this yet.
+//! Maintenance of a Shtrih registrar: identity, clock, receipt header and reprinting. No till uses this yet.
 //!
 //! Numbers of tables and rows are those of the vendor's own driver; a model that it does not know has no header here.
 
@@ -13,13 +12,13 @@ use crate::text;
 /// The table of texts, whose rows are lines with one field.
 const TEXTS: u8 = 4;
 const LINE_FIELD: u8 = 1;
-/// Name, type and size of a field.
+/// A field's description starts with its name; the type and size follow.
 const FIELD_NAME_BYTES: usize = 40;
 /// The longest value that is written at once.
 const VALUE_BYTES_MAX: usize = 40;
 /// The century of two-digit years.
 const CENTURY: i32 = 2000;
-/// Ten digits; a person's number has twelve.
+/// A company's taxpayer number has ten digits, an individual's twelve.
 const COMPANY_MAX: u64 = 9_999_999_999;
 /// Six bytes that say that the device was never registered.
 const NO_TAXPAYER: u64 = 0xFFFF_FFFF_FFFF;
@@ -37,22 +36,22 @@ impl Shtrih {
         self.tell_details().await.map_err(not_made)
     }
 
-    /// Set the device's clock. It may refuse while a shift is open, and a time before its last document.
+    /// Set the device's clock. It may refuse during a shift, or if the time is before its last document.
     pub async fn set_clock(&mut self, now: NaiveDateTime) -> Result<(), FiscalError> {
         self.put_clock(now).await.map_err(not_made)
     }
 
-    /// The lines above every receipt, as many as there is room for.
+    /// All lines of the receipt header.
     pub async fn header(&mut self) -> Result<Vec<String>, FiscalError> {
         self.read_header().await.map_err(not_made)
     }
 
-    /// Write them, from the first; those that are not given become empty.
+    /// Write the receipt header from the top, and clear the remaining lines.
     pub async fn set_header(&mut self, lines: &[String]) -> Result<(), FiscalError> {
         self.write_header(lines).await.map_err(not_made)
     }
 
-    /// Print the rest of what was being printed when the paper ran out; fine when there is none.
+    /// Finish a printout that stopped when the paper ran out, if there is one.
     pub async fn continue_printing(&mut self) -> Result<(), FiscalError> {
         if self.short_status().await?.waits_to_print {
             self.ask(&commands::CONTINUE_PRINT).await?;
@@ -78,7 +77,7 @@ impl Shtrih {
         Ok(FiscalDetails { model, storage_until, unsent, unsent_since, ..status })
     }
 
-    /// The date first, if it changes: the device wants it sent twice.
+    /// Set the date first, if it changes; the device needs it confirmed by a second command.
     async fn put_clock(&mut self, now: NaiveDateTime) -> Result<(), FiscalError> {
         let clock = read_full_status(self.ask(&commands::FULL_STATUS).await?)?.clock;
         if clock.is_none_or(|clock| clock.date() != now.date()) {
@@ -131,7 +130,7 @@ impl Shtrih {
         })
     }
 
-    /// Its number and its name.
+    /// The model's number and name.
     async fn model(&mut self) -> Result<(u8, String), FiscalError> {
         let mut answer = self.ask(&commands::DEVICE_TYPE).await?;
         // Type, subtype, version and subversion of the protocol; language.
@@ -142,7 +141,7 @@ impl Shtrih {
     }
 }
 
-/// Rows of the table of texts that stand above a receipt.
+/// The rows of the text table that hold the receipt header.
 fn header_rows(model: u8) -> Option<std::ops::Range<u16>> {
     match model {
         0 | 4 | 5 | 8 | 9 | 11 | 12 | 15 | 31 => Some(4..8),
@@ -191,7 +190,6 @@ fn read_exchange(mut answer: Answer<'_>) -> Result<(u16, Option<NaiveDateTime>),
     Ok((unsent, since.filter(|_| unsent > 0)))
 }
 
-/// Year, month, day.
 fn date([year, month, day]: [u8; 3]) -> Option<NaiveDate> {
     NaiveDate::from_ymd_opt(CENTURY + i32::from(year), month.into(), day.into())
 }

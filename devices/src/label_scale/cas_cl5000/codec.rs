@@ -1,7 +1,7 @@
 //! The frames of CAS CL5000 scales: `op(2) number(4) ',' length(2) ':' data ':' sum 0D`, pure and incremental.
 //!
-//! The sum is the low byte of the sum of everything from the number up to and including the second colon. Numbers are
-//! little-endian.
+//! The checksum is the low byte of the sum of everything from the number up to and including the second colon. Numbers
+//! are little-endian.
 
 use crate::frames::{Frames, Step};
 
@@ -9,7 +9,7 @@ const COMMA_AT: usize = 6;
 const COLON_AT: usize = 9;
 /// Everything before the data.
 const HEAD_BYTES: usize = 10;
-/// Colon, sum, and the end.
+/// Colon, checksum and terminator.
 const TAIL_BYTES: usize = 3;
 const END: u8 = 0x0D;
 /// An article with the longest message.
@@ -27,7 +27,7 @@ pub enum Item {
         operation: [u8; 2],
         data: Vec<u8>,
     },
-    /// A frame with a wrong sum or without its end, and its operation.
+    /// A frame with a wrong checksum or no terminator.
     BadFrame {
         operation: [u8; 2],
     },

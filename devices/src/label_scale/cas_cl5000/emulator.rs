@@ -1,4 +1,4 @@
-//! Simulator of a CAS CL5000 label scale with the number 1.
+//! Simulator of a CAS CL5000 label scale whose scale number is 1.
 
 use std::collections::BTreeMap;
 
@@ -13,15 +13,15 @@ use crate::sim::label_scale::{Shelf, Simulated, Talk};
 
 const SCALE_NUMBER: u32 = 1;
 const DEPARTMENT_MAX: u16 = 99;
-/// A record of this length deletes.
+/// A record of this length is a delete command.
 const DELETE_BYTES: usize = 6;
-/// Set in the menu.
+/// On a real scale these are set in the menu.
 const PREFIX_WEIGHT: u8 = 22;
 const PREFIX_PIECE: u8 = 23;
 
 #[derive(Debug, Default)]
 pub(crate) struct Scale {
-    /// Records as they came, by department and PLU in one number.
+    /// Raw records, keyed by the combined department and PLU.
     articles: BTreeMap<u32, Vec<u8>>,
 }
 
@@ -58,7 +58,7 @@ impl Simulated for Scale {
 }
 
 impl Scale {
-    /// Write or delete an article; the number is that of the answer.
+    /// Write or delete an article. Returns the article number for the answer, and the result.
     fn obey(&mut self, shelf: &mut Shelf, kind: u8, data: &[u8]) -> (u32, Result<(), u8>) {
         if kind != ARTICLE {
             return (0, Err(UNKNOWN_TYPE));

@@ -47,7 +47,7 @@ pub fn decoder() -> Frames<Item> {
     Frames::new(step::<BODY_BYTES_MAX>)
 }
 
-/// Frames with longer bodies than this are not waited for.
+/// A header that announces a body longer than `BODY_MAX` is skipped as noise.
 pub(crate) fn step<const BODY_MAX: usize>(bytes: &[u8]) -> Step<Item> {
     if !bytes.iter().zip(HEADER).all(|(byte, expected)| *byte == expected) {
         return Step::Skip(1);

@@ -26,16 +26,16 @@ const TRANSACTION_PIECE: u8 = 1 << 1;
 
 #[derive(Debug)]
 pub(crate) struct Scale {
-    /// Records of articles as they came, by PLU.
+    /// Raw article records, by PLU.
     articles: BTreeMap<u32, Vec<u8>>,
-    /// The other files as they came.
+    /// The other files, raw.
     files: BTreeMap<u8, Vec<u8>>,
     /// Files that are missing or broken.
     missing: BTreeSet<u8>,
     incoming: Option<Incoming>,
 }
 
-/// A file of which parts are still to come.
+/// A partly received file.
 #[derive(Debug)]
 struct Incoming {
     kind: u8,
@@ -48,7 +48,7 @@ impl Default for Scale {
     fn default() -> Scale {
         Scale {
             articles: BTreeMap::new(),
-            // What is not missing is there.
+            // The barcode file is not reported as missing, so it must exist.
             files: BTreeMap::from([(FILE_BARCODES, record::barcode_file(BarcodeValue::Amount))]),
             missing: BTreeSet::from([FILE_ARTICLES, FILE_SIMPLE_MODE]),
             incoming: None,
@@ -61,8 +61,8 @@ impl Simulated for Scale {
         record::article(self.articles.get(&plu)?)
     }
 
-    /// From the file of the simple mode for articles that name no label, from that of barcodes for the others; without
-    /// one, amounts, which is the factory setting.
+    /// Taken from the simple-mode file for articles without a label format, otherwise from the barcode file. If the
+    /// file is missing, the factory setting applies: amounts.
     fn barcode_value(&self, item: &ScaleItem, _: &Shelf) -> Option<BarcodeValue> {
         let kind = if item.label == 0 { FILE_SIMPLE_MODE } else { FILE_BARCODES };
         let Some(file) = self.files.get(&kind) else { return Some(BarcodeValue::Amount) };

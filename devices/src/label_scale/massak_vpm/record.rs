@@ -16,7 +16,7 @@ pub const TEXT_LINES: usize = 18;
 const FIXED_BYTES: usize = 37;
 /// Number and length.
 pub(crate) const HEAD_BYTES: usize = 6;
-/// Letters of 12 by 24 dots for the name; the label's own ones for what is set small.
+/// A font of 12 by 24 dots for the name, and the label's own font for small print.
 const FONT_NAME: u8 = 5;
 const FONT_TEXT: u8 = 1;
 const LINE_BREAK: u8 = 0x0C;
@@ -97,7 +97,7 @@ pub fn simple_mode_file(prefix: u8, value: BarcodeValue) -> Vec<u8> {
     record(1, &[&[0, 0, 0, prefix, layout][..], &[0; 8], &EMPTY_TEXT].concat())
 }
 
-/// What to write in place of this barcode format file, which is empty if there is none; nothing if it may stay.
+/// The replacement for the barcode format file `there`, which is empty if missing; `None` if it should stay.
 pub fn barcode_file_instead(there: &[u8], value: BarcodeValue) -> Option<Vec<u8>> {
     let is_ours = there.is_empty() || there == barcode_file(other(value));
     is_ours.then(|| barcode_file(value))
@@ -111,7 +111,7 @@ pub fn simple_mode_file_instead(there: &[u8], prefix: u8, value: BarcodeValue) -
     is_ours.then(|| simple_mode_file(prefix, value))
 }
 
-/// What this file makes the barcodes of articles with their own label carry; nothing if it has another layout.
+/// What barcodes encode according to this file, for articles with a label format; `None` for an unknown layout.
 pub(crate) fn barcode_file_value(file: &[u8]) -> Option<BarcodeValue> {
     let records = records(file)?;
     let layout = records.into_iter().find(|record| number(record) == u32::from(BARCODE_NUMBER))?.get(HEAD_BYTES..)?;
@@ -141,12 +141,12 @@ fn other(value: BarcodeValue) -> BarcodeValue {
     }
 }
 
-/// The file of the keys that call articles.
+/// The hot key file.
 pub fn key_file(keys: &[(u16, u32)]) -> Vec<u8> {
     keys.iter().flat_map(|(key, plu)| record((*key).into(), &[&plu.to_le_bytes()[..], &[0, 0]].concat())).collect()
 }
 
-/// A key and the PLU it calls; nothing if it calls something else.
+/// A hot key and its PLU; `None` if the key has another function.
 pub fn key(record: &[u8]) -> Option<(u16, u32)> {
     let [k0, k1, _, _, 6, 0, a, b, c, d, 0, _] = *record else { return None };
     Some((u16::from_le_bytes([k0, k1]), u32::from_le_bytes([a, b, c, d])))
@@ -168,7 +168,7 @@ pub fn total(record: &[u8]) -> Option<ScaleTotal> {
     })
 }
 
-/// The record of a total whose day is also its month; for the simulated scale.
+/// A totals record with equal daily and monthly figures, for the emulator.
 pub(crate) fn total_record(total: &ScaleTotal, unit: ItemUnit, last: [u8; 4]) -> Vec<u8> {
     let is_piece = unit == ItemUnit::Piece;
     let amount = total.quantity.thousandths() / if is_piece { Quantity::ONE.thousandths() } else { 1 };
@@ -177,7 +177,7 @@ pub(crate) fn total_record(total: &ScaleTotal, unit: ItemUnit, last: [u8; 4]) ->
     record(total.plu, &[&[if is_piece { PIECE } else { 0 }, 0], weight, count, weight, count, &last].concat())
 }
 
-/// A file cut into its records, with their numbers and lengths; nothing if it does not end where a record ends.
+/// Split a file into records, headers included; `None` if the last one is truncated.
 pub fn records(mut file: &[u8]) -> Option<Vec<&[u8]>> {
     let mut records = Vec::new();
     while !file.is_empty() {

@@ -27,10 +27,10 @@ const HASH_BYTES: usize = 16;
 #[derive(Debug, Default)]
 pub(crate) struct Scale {
     articles: BTreeMap<u32, ScaleItem>,
-    /// Of weighed goods, pieces and totals.
+    /// Barcode prefixes for weighed goods, piece goods and totals.
     prefixes: [u8; 3],
     incoming: Option<Incoming>,
-    /// Why the last file was not taken.
+    /// Why the last file was rejected.
     failure: Option<&'static str>,
 }
 
@@ -110,7 +110,7 @@ impl Scale {
 
     fn take_step(&mut self, shelf: &Shelf, step: u8, data: &[u8]) -> Result<(), u8> {
         match step {
-            // Where the file goes; there is one place.
+            // The destination path is ignored: there is only one.
             STEP_PATH => {}
             STEP_HASH => {
                 let (hash, values) = data.split_first_chunk::<HASH_BYTES>().ok_or(BAD_LENGTH)?;

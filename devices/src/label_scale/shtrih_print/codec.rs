@@ -1,4 +1,4 @@
-//! The bytes of Shtrih-Print on its wires, pure.
+//! The framing of Shtrih-Print on each transport. Pure.
 //!
 //! A body is `command data` one way and `command error data` the other. As a datagram it is `02 LEN body`; LEN is FF if
 //! the body is too long for it. On a serial line the frame of the same maker's fiscal registrars is used, with its
@@ -9,7 +9,7 @@ use crate::frames::{Frames, Step};
 use crate::label_scale::Wire;
 
 pub(crate) use serial::{ACK, ENQ, NAK, STX};
-/// Begins a command that is held until it is acknowledged, and its answer.
+/// Starts a synchronised command or its answer. The scale stays locked to the host until it acknowledges the answer.
 pub(crate) const HELD: u8 = 0x03;
 /// The scale is held by another host, whose address follows.
 pub(crate) const BUSY: u8 = 0x0B;
@@ -19,7 +19,7 @@ const LENGTH_MAX: usize = 0xFF;
 const FRAME_BYTES_MAX: usize = 8192;
 const PREFIX_BYTES: usize = 4;
 
-/// What the other side said.
+/// A decoded message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Item {
     Enq,
@@ -31,7 +31,7 @@ pub enum Item {
     Garbage,
 }
 
-/// Append `body` as it goes on this wire.
+/// Append `body`, framed for this transport.
 pub fn encode(wire: Wire, body: &[u8], out: &mut Vec<u8>) {
     match wire {
         Wire::Serial => serial::encode(body, out),
@@ -59,7 +59,6 @@ pub(crate) fn body_of(first: u8, datagram: &[u8]) -> Option<&[u8]> {
     (whole && !body.is_empty()).then_some(body)
 }
 
-/// What comes on this wire.
 pub fn decoder(wire: Wire) -> Frames<Item> {
     Frames::new(match wire {
         Wire::Serial => step_of_serial,
@@ -88,7 +87,7 @@ fn step_of_tcp(bytes: &[u8]) -> Step<Item> {
     let Some(length) = bytes.first_chunk::<PREFIX_BYTES>() else { return Step::Wait };
     let end = match usize::try_from(u32::from_le_bytes(*length)) {
         Ok(length) if length <= FRAME_BYTES_MAX => PREFIX_BYTES + length,
-        // It is not known where the next one begins: the caller closes the connection.
+        // Framing is lost, so the caller closes the connection.
         _ => return Step::Item(Item::Garbage, bytes.len()),
     };
     bytes.get(PREFIX_BYTES..end).map_or(Step::Wait, |frame| Step::Item(datagram(frame), end))

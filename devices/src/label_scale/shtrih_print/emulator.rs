@@ -1,7 +1,7 @@
 //! Simulator of a Shtrih-Print label scale, firmware 4.5, 15 kg.
 //!
 //! Articles and texts are kept as they came. Clearing takes a while, during which only the query for the mode is
-//! answered. A host that speaks in the synchronised way holds the scale until it acknowledges the answer.
+//! answered. A host that uses synchronised commands locks the scale until it acknowledges the answer.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -27,9 +27,9 @@ pub(crate) struct Scale {
     texts: BTreeMap<(u16, u8), [u8; TEXT_LINE_BYTES]>,
     password: [u8; 4],
     wrong_passwords: u8,
-    /// Of weighed goods, pieces and totals.
+    /// Barcode prefixes for weighed goods, piece goods and totals.
     prefixes: [u8; 3],
-    /// Values of the settings that are only kept, by the command that writes them.
+    /// Raw settings, keyed by the command that writes them.
     settings: BTreeMap<u8, u8>,
     /// Until when the memory is being cleared.
     clearing: Option<Instant>,
@@ -110,7 +110,7 @@ impl Simulated for Scale {
 }
 
 impl Scale {
-    /// A datagram from a host; these may ask to be held.
+    /// Handle a datagram, which may lock the scale to its sender.
     fn hear_datagram(&mut self, shelf: &mut Shelf, host: Option<SocketAddr>, bytes: &[u8], out: &mut Vec<u8>) {
         if let Some(held) = &self.held
             && held.host != host

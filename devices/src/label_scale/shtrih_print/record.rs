@@ -14,7 +14,7 @@ pub const TEXT_LINE_BYTES: usize = 50;
 pub const ARTICLE_BYTES: usize = 80;
 /// The answer to the query for the state, after the error.
 pub const STATE_BYTES: usize = 72;
-/// In the byte of the picture: sold by the piece.
+/// The flag for piece goods, in the picture byte.
 const PIECE: u8 = 0x80;
 const PRINTER_PAPER: u8 = 1;
 pub(crate) const CLEARING: u8 = 0b11;
@@ -58,7 +58,7 @@ pub fn article(plu: u32, bytes: &[u8]) -> Option<(ScaleItem, u16)> {
     Some((item, number(70)))
 }
 
-/// All lines of a text, so that nothing of an older one is left.
+/// A text padded to all its lines, so that it fully overwrites an older one.
 pub fn text_lines(text: &str, lines: usize) -> Vec<[u8; TEXT_LINE_BYTES]> {
     let mut bytes = Vec::with_capacity(TEXT_LINE_BYTES * lines);
     put_lines(text, TEXT_LINE_BYTES, lines, &mut bytes);
@@ -78,7 +78,7 @@ pub struct State {
     pub articles_max: u16,
     pub texts_max: u16,
     pub text_lines: u8,
-    /// The most that it weighs.
+    /// The maximum load.
     pub capacity_kg: u8,
     pub mode: u16,
     pub submode: u8,
@@ -116,7 +116,6 @@ impl State {
         format!("Shtrih-Print{letter} {major}.{minor}")
     }
 
-    /// Keys that can call an article.
     pub fn hot_keys_max(&self) -> u16 {
         match (self.modification, self.firmware) {
             (0, _) => 90,

@@ -1,17 +1,17 @@
-//! What a printer answers: bytes of its state, and proofs that it printed. Pure.
+//! Parses a printer's status bytes and print confirmations. Pure.
 //!
-//! A printer may say more than it is asked, so we look for an answer among the bytes that came. Each kind of answer has
+//! A printer may send unsolicited bytes, so we look for an answer among the bytes that came. Each kind of answer has
 //! bits that tell it from the others.
 
 use crate::printer::{Paper, PrinterProblem};
 
-/// A printer answers with a few bytes; of more, the last ones are kept.
+/// Answers are a few bytes long, so only this many recent bytes are kept.
 pub const HEARD_BYTES_MAX: usize = 256;
 
-/// Bits that every byte of a state has, and what they are.
+/// The fixed bits of a status byte, and their values.
 const STATE_MASK: u8 = 0x93;
 const STATE: u8 = 0x12;
-/// Bits that are clear in the answer to the mark after a document.
+/// Bits that are clear in the confirmation that a document was received.
 const TAKEN_MASK: u8 = 0x90;
 
 const DRAWER_PIN_HIGH: u8 = 0x04;
@@ -26,11 +26,11 @@ const ERROR_HOT: u8 = 0x40;
 const PAPER_NEAR_END: u8 = 0x0C;
 const PAPER_END: u8 = 0x60;
 
-/// A proof is these, the four letters of its number, and a zero.
+/// A print confirmation is this prefix, a four-letter job number and a zero byte.
 const PROOF_BEGIN: [u8; 2] = [0x37, 0x22];
 const PROOF_BYTES: usize = 7;
 
-/// The answers to the questions about its state; until a question is asked, its answer is assumed to be good.
+/// The four status bytes. One that has not been queried reads as "no problem".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StateBytes {
     pub printer: u8,
@@ -45,12 +45,12 @@ impl Default for StateBytes {
     }
 }
 
-/// The letters of a number, none of which has the bits of a state.
+/// Encode a job number as four letters, none of which looks like a status byte.
 pub fn proof_letters(number: u16) -> [u8; 4] {
     [12, 8, 4, 0].map(|shift| b'A' + (number >> shift & 0xF) as u8)
 }
 
-/// What came since the printer was asked last.
+/// Bytes received since the last request.
 #[derive(Debug, Default)]
 pub struct Heard {
     bytes: Vec<u8>,
@@ -62,7 +62,7 @@ impl Heard {
         self.bytes.drain(..self.bytes.len().saturating_sub(HEARD_BYTES_MAX));
     }
 
-    /// The answer to a question about its state.
+    /// The first status byte, if any.
     pub fn state(&self) -> Option<u8> {
         self.bytes.iter().copied().find(|byte| byte & STATE_MASK == STATE)
     }
@@ -72,7 +72,7 @@ impl Heard {
         self.bytes.iter().any(|byte| byte & TAKEN_MASK == 0)
     }
 
-    /// All that was sent before the proof of this number was asked for is on paper.
+    /// Whether the job with this number, and everything before it, is on paper.
     pub fn has_proof(&self, number: u16) -> bool {
         let proof = [&PROOF_BEGIN[..], &proof_letters(number), &[0]].concat();
         self.bytes.windows(PROOF_BYTES).any(|bytes| bytes == proof)
@@ -84,7 +84,7 @@ impl StateBytes {
         self.printer & OFFLINE != 0
     }
 
-    /// There is more to ask about its error.
+    /// Whether the error cause should be queried.
     pub fn has_error(self) -> bool {
         self.offline_cause & CAUSE_ERROR != 0
     }

@@ -10,27 +10,28 @@ use crate::printer::{Align, PrintLine, cp866};
 
 /// Bytes that the largest QR code of level M holds; a printer would print nothing for more.
 const QR_BYTES_MAX: usize = 2331;
-/// Letters of a Code 128 whose bars, two dots the narrowest, fit paper of 80 mm.
+/// The longest Code 128 that fits 80 mm paper with a module of two dots.
 const CODE_128_LETTERS_MAX: usize = 20;
 const EAN_13_DIGITS: usize = 13;
 /// The line that stands for a cut in plain text.
 const CUT_LINE: &str = "----8<----";
 
-/// Initialise, leave the Kanji mode that printers made in China start in, and begin to choose a code page.
+/// Initialise, leave the Kanji mode that printers made in China start in, and select the code page whose number
+/// follows.
 const BEGIN: &[u8] = b"\x1B\x40\x1C\x2E\x1B\x74";
-/// Model 2, dots of 4, level M.
+/// Model 2, module size 4, error correction level M.
 const QR_BEGIN: &[u8] =
     b"\x1D\x28\x6B\x04\x00\x31\x41\x32\x00\x1D\x28\x6B\x03\x00\x31\x43\x04\x1D\x28\x6B\x03\x00\x31\x45\x31";
 const QR_PRINT: &[u8] = b"\x1D\x28\x6B\x03\x00\x31\x51\x30";
-/// Bars of 80 dots in height, the narrowest of 2 dots, the digits in font A below them.
+/// Height 80 dots, module width 2 dots, text below in font A.
 const BARCODE_BEGIN: &[u8] = b"\x1D\x68\x50\x1D\x77\x02\x1D\x66\x00\x1D\x48\x02\x1D\x6B";
 const EAN_13: u8 = 67;
 const CODE_128: u8 = 73;
 /// All printable ASCII characters.
 const CODE_SET_B: &[u8] = b"{B";
-/// Feed to the cutter and cut, leaving a bridge.
+/// Feed to the cutter and make a partial cut.
 const CUT: &[u8] = b"\x1D\x56\x42\x00";
-/// Obeyed at once, wherever it occurs.
+/// DLE starts a real-time command, which is executed wherever it occurs.
 const AT_ONCE: char = '\x10';
 
 /// A code page, and the number by which a printer knows it: makers number the same page differently.
@@ -72,7 +73,7 @@ pub fn encode(document: &[PrintLine], page: CodePage) -> Vec<u8> {
     out
 }
 
-/// Each line leaves the printer as it found it, so a lost byte spoils one line and not the rest.
+/// Each line resets its styles afterwards, so a lost byte spoils only that line.
 fn put_text(text: &str, page: CodePage, align: Align, bold: bool, double: bool, out: &mut Vec<u8>) {
     let align = match align {
         Align::Left => 0,
@@ -97,7 +98,7 @@ fn put_text(text: &str, page: CodePage, align: Align, bold: bool, double: bool, 
 /// A centred code, or its text if no such code can be made of it.
 fn put_code(text: &str, page: CodePage, make: fn(&str) -> Option<Vec<u8>>, out: &mut Vec<u8>) {
     let Some(code) = make(text).filter(|_| !text.contains(AT_ONCE)) else {
-        tracing::warn!(bytes = text.len(), "no code can be made of a text, and it is printed as text");
+        tracing::warn!(bytes = text.len(), "cannot encode a barcode or QR code; printing its text instead");
         return put_text(text, page, Align::Left, false, false, out);
     };
     out.extend_from_slice(b"\x1B\x61\x01");

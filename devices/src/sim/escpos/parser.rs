@@ -1,6 +1,6 @@
 //! The ESC/POS stream cut into commands. Pure; written from the documents and not from the encoder.
 
-/// The largest command: data of a QR code whose length is in two bytes. What is longer is not waited for.
+/// The longest command: QR data with a two-byte length. Anything longer is discarded.
 pub(super) const COMMAND_BYTES_MAX: usize = 5 + 0xFFFF;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,13 +19,13 @@ pub(super) enum Command<'a> {
     /// A function of QR codes with its data.
     Qr(u8, &'a [u8]),
     Barcode(&'a [u8]),
-    /// Asked for at once.
+    /// A real-time status request.
     State(u8),
-    /// Asked for when all before it is printed.
+    /// A status request, answered once everything before it is printed.
     Printed(u8),
-    /// Asked for, under these letters, when all before it is printed.
+    /// A request to echo this job number once everything before it is printed.
     Proof([u8; 4]),
-    /// A pulse to a drawer, when all before it is printed and at once.
+    /// A drawer pulse: queued, or in real time.
     Pulse,
     PulseNow,
     Identity(u8),

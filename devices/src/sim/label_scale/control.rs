@@ -1,4 +1,4 @@
-//! What a simulated label scale is told and asked at its control port.
+//! The control port commands of a simulated label scale.
 
 use domain::quantity::Quantity;
 use serde_json::{Value, json};

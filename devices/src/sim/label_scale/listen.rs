@@ -15,7 +15,7 @@ use crate::sim::listen::{self, Emulated, Listening};
 const READ_BYTES: usize = 4096;
 
 impl LabelScaleHandle {
-    /// Opens a new link in memory each time, over which bytes go as on this wire. Must be used inside a runtime.
+    /// Opens a new link in memory each time, framed as on `wire`. Must be used inside a runtime.
     pub fn connector(&self, wire: Wire) -> Connector {
         listen::connector(&self.over(wire))
     }
@@ -79,7 +79,7 @@ async fn answer_datagrams(scale: LabelScaleHandle, socket: UdpSocket) {
             // The host is gone, which is not a reason to stop.
             Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => continue,
             Err(error) => {
-                tracing::error!(%error, "the simulated scale takes no more datagrams");
+                tracing::error!(%error, "the simulated scale stopped receiving datagrams");
                 return;
             }
         };

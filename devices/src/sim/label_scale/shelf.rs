@@ -26,7 +26,7 @@ pub struct LabelScaleSettings {
     pub serial: String,
     /// Printed above each label.
     pub shop: String,
-    /// What a person has set the barcodes to, where a host cannot.
+    /// The barcode value as set in the scale's menu, for protocols that cannot set it.
     pub barcode_value: BarcodeValue,
 }
 
@@ -42,11 +42,11 @@ impl Default for LabelScaleSettings {
     }
 }
 
-/// What a label says that was printed when something was weighed out.
+/// A printed label.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Label {
     pub number: u32,
-    /// As it was in memory.
+    /// The article at the time of printing.
     pub item: ScaleItem,
     /// Kilograms or pieces.
     pub quantity: Quantity,
@@ -58,7 +58,6 @@ pub struct Label {
 }
 
 impl Label {
-    /// The label as it hangs out of the scale.
     pub fn svg(&self, shop: &str) -> String {
         let Label { item, quantity, packed, barcode, .. } = self;
         picture::svg(&PrintedLabel { item, quantity: *quantity, packed_on: packed.date(), barcode, shop })
@@ -85,9 +84,9 @@ pub(crate) struct Shelf {
     pub(crate) is_busy: bool,
     /// The article that is being weighed: it cannot be changed meanwhile.
     pub(crate) selected: Option<u32>,
-    /// Questions that came.
+    /// Counts requests for the fault `loses`.
     pub(crate) heard: u32,
-    /// The real time, set before each use: for its clock, and for what takes a while.
+    /// The real time, set before each use, for the scale's clock and for slow operations.
     pub(crate) now: NaiveDateTime,
     pub(crate) instant: Instant,
     clock_offset: TimeDelta,
@@ -125,7 +124,7 @@ impl Shelf {
         self.now + self.clock_offset
     }
 
-    /// Nothing is set if there is no such time.
+    /// `None` if the time is invalid.
     pub(crate) fn set_time(&mut self, [hour, minute, second]: [u8; 3]) -> Option<()> {
         let time = self.clock().date().and_hms_opt(hour.into(), minute.into(), second.into())?;
         self.clock_offset = time - self.now;

@@ -1,4 +1,4 @@
-//! A simulated registrar and all control over it, the same for every protocol.
+//! The handle of a simulated registrar, shared by all protocols.
 
 use std::fs::File;
 use std::io;
@@ -17,9 +17,9 @@ use crate::sim::fault::Fault;
 use crate::sim::journal;
 use crate::sim::listen::{self, Emulated};
 
-/// What speaks for a register: the bytes of one protocol.
+/// The protocol front end of a [`CashRegister`].
 pub trait Speech: Send + 'static {
-    /// The words of its control port, for people.
+    /// Its control port commands, as help text.
     const WORDS: &'static str;
     /// The faults that it can simulate.
     const FAULTS: &'static [&'static str];
@@ -27,13 +27,13 @@ pub trait Speech: Send + 'static {
     fn new(register: CashRegister) -> Self;
     fn register(&mut self) -> &mut CashRegister;
 
-    /// A word that only this protocol knows.
+    /// Run a protocol-specific control command; `None` if it is unknown.
     fn obey(&mut self, _word: &str, _rest: &str) -> Option<Result<Value, String>> {
         None
     }
 }
 
-/// The simulated device and all control over it. Clones are the same device; it lives as long as one of them.
+/// A handle for controlling and inspecting the device. Clones share it, and it lives until the last is dropped.
 #[derive(Debug)]
 pub struct RegistrarHandle<S> {
     shared: Arc<Shared<S>>,
@@ -46,7 +46,7 @@ struct Shared<S> {
     held: watch::Sender<bool>,
     /// Documents in the storage.
     stored: watch::Sender<usize>,
-    /// Counts up when every link is to be cut.
+    /// Incremented to drop all connections.
     cut: watch::Sender<u64>,
 }
 
@@ -152,9 +152,9 @@ impl<S: Speech> RegistrarHandle<S> {
         self.shared.held.subscribe()
     }
 
-    /// Use the device, and write down what it did before anybody is told.
+    /// Run `act` on the device, and save its events before any answer is sent.
     pub(crate) fn with<T>(&self, act: impl FnOnce(&mut S) -> T) -> T {
-        // A panic inside a command is a defect that its own test shows; the device goes on as a real one would.
+        // Ignore poisoning: a panic in a command fails its own test, and the device should keep running.
         let mut device = self.shared.device.lock().unwrap_or_else(PoisonError::into_inner);
         let Device { speech, file } = &mut *device;
         speech.register().now = Local::now().naive_local();

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 /// A storage of 36 months holds about this many documents.
 pub(crate) const DOCUMENTS_MAX: usize = 250_000;
-/// Lines are kept for the last documents only: the storage itself keeps none that the device can show.
+/// Only this many recent documents keep their lines. A real device cannot read lines back from its storage at all.
 const DETAILED_DOCUMENTS_MAX: usize = 10_000;
 pub(crate) const PAYMENT_TYPES: usize = 16;
 pub(crate) const TAX_GROUPS: usize = 10;
@@ -38,7 +38,7 @@ impl Operation {
         }
     }
 
-    /// Which way cash goes.
+    /// Whether cash goes into the drawer.
     pub(crate) fn brings_cash(self) -> bool {
         matches!(self, Operation::Sale | Operation::BuyReturn)
     }
@@ -74,7 +74,7 @@ pub struct StoredDocument {
     pub at: NaiveDateTime,
     pub shift: u16,
     pub operator: String,
-    /// Gone from all but the last ten thousand documents.
+    /// Empty except in the last ten thousand documents.
     pub lines: Vec<StoredLine>,
     /// By payment type, cash net of change.
     pub payments: [Money; PAYMENT_TYPES],
@@ -91,7 +91,7 @@ pub(crate) enum Event {
     Cancelled { operation: Operation, total: Money },
 }
 
-/// Totals that a closed shift clears.
+/// Totals that are reset when the shift closes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ShiftTotals {
     pub(crate) opened_at: Option<NaiveDateTime>,
@@ -112,7 +112,7 @@ pub(crate) struct Memory {
     pub(crate) totals: ShiftTotals,
     pub(crate) cash: Money,
     pub(crate) sold_ever: Money,
-    /// Running numbers, never cleared: receipts by operation, and all documents that a roll shows.
+    /// Counters that are never reset: receipts by operation, and all printed documents.
     pub(crate) receipts: [u16; 4],
     pub(crate) running: u16,
 }

@@ -11,14 +11,14 @@ use crate::terminal::{TerminalOperation, TerminalTotals};
 
 use chrono::{Datelike, Timelike};
 
-/// The card of every customer, the middle hidden as terminals hide it.
+/// The masked card number used for every customer.
 const CARD_NUMBER: [u8; 8] = [0x22, 0x00, 0x10, 0xEE, 0xEE, 0xEE, 0x12, 0x34];
 const CARD_SHOWN: &str = "************1234";
 /// A line of the slip, neither large nor centred.
 const PLAIN_LINE: u8 = 0x00;
 /// The last line: the paper may be cut.
 const LAST_LINE: u8 = 0x80;
-/// Brands in the sums of a day. All cards of this terminal are of the last one, "other".
+/// Card brands in the daily totals. This terminal counts all cards under the last one, "other".
 const BRANDS: usize = 7;
 
 pub(super) fn status(operation: &Operation, settings: &TerminalSettings) -> Packet {
@@ -128,7 +128,7 @@ fn split(totals: TerminalTotals) -> Vec<u8> {
     container
 }
 
-/// Terminal and currency, as a registration is answered.
+/// The answer to a registration: terminal id and currency.
 pub(super) fn registered(settings: &TerminalSettings) -> Packet {
     let mut data = Vec::new();
     // Neither an initialisation nor a diagnosis is needed.

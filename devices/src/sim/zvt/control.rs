@@ -1,4 +1,4 @@
-//! What the simulated terminal is told and asked at its control port.
+//! The control port commands of the simulated terminal.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! What the bank keeps of the simulated terminal: approved operations and the open day.
+//! The bank's records for the simulated terminal: approved operations and the open day.
 //!
 //! Every change is an [`Event`]; the ledger is the sum of its events, so a file of events restores it exactly. Pure.
 
@@ -22,7 +22,7 @@ pub struct Charge {
     pub amount: Money,
     /// The same text that the driver gives as the reference of its approval.
     pub reference: String,
-    /// Refund and reverse: the reference of the payment that was given back.
+    /// For a refund or reversal: the reference of the original payment.
     pub of: Option<String>,
     pub reversed: bool,
 }
@@ -34,7 +34,7 @@ pub(super) struct Operation {
     pub(super) amount: Money,
     pub(super) receipt: u16,
     pub(super) trace: u32,
-    /// Receipt and trace number of the payment that was given back.
+    /// Receipt and trace number of the original payment.
     pub(super) of: Option<(u16, u32)>,
     /// 0 means approved.
     pub(super) result: u8,
@@ -53,7 +53,7 @@ pub(super) enum Event {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Order {
     pub(super) operation: TerminalOperation,
-    /// Nothing for a reversal: its payment has it.
+    /// `None` for a reversal, which takes the amount of the original payment.
     pub(super) amount: Option<Money>,
     pub(super) receipt: Option<u16>,
 }
@@ -76,7 +76,7 @@ impl Ledger {
         self.last.as_ref()
     }
 
-    /// The operation that the order makes, numbered; its result tells whether the bank allows it.
+    /// Number the order and decide its result, without recording it.
     pub(super) fn prepare(&self, order: Order, declined: Option<u8>, at: NaiveDateTime) -> Operation {
         let (receipt, trace) = match &self.last {
             Some(last) => (last.receipt % RECEIPT_MAX + 1, last.trace % TRACE_MAX + 1),
@@ -100,13 +100,13 @@ impl Ledger {
         }
         match (order.operation, payment) {
             (TerminalOperation::Sale, _) => Ok(()),
-            // Goods came back and the payment is not named: the customer's card is enough.
+            // A refund without a reference needs only the customer's card.
             (TerminalOperation::Refund, None) if order.receipt.is_none() => Ok(()),
             (_, None) => Err(errors::REVERSAL_NOT_POSSIBLE),
             (_, Some(place)) if self.charges[place].reversed => Err(errors::ALREADY_REVERSED),
             (TerminalOperation::Refund, Some(place)) if amount > self.left_of(place) => Err(errors::AMOUNT_TOO_LARGE),
             (TerminalOperation::Refund, Some(_)) => Ok(()),
-            // A payment of a closed day, or one that is given back in part, is not undone as a whole.
+            // A payment cannot be reversed once its day is closed or it is partly refunded.
             (TerminalOperation::Reverse, Some(place))
                 if place < self.day || self.left_of(place) != self.charges[place].amount =>
             {

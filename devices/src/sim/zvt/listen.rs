@@ -9,9 +9,9 @@ use super::TerminalHandle;
 use crate::port::{BytePort, Connector};
 use crate::sim::listen::{self, Emulated};
 
-/// Silence inside a packet after which its beginning is forgotten.
+/// A partly received packet is discarded after this much silence.
 const PACKET_TIMEOUT: Duration = Duration::from_secs(1);
-/// One read takes the usual packet and more.
+/// More than a typical packet.
 const READ_BYTES: usize = 1024;
 
 impl TerminalHandle {

@@ -1,7 +1,7 @@
 //! The terminal's side of ZVT dialogues: bytes and the time in, bytes out. Pure.
 //!
-//! One operation at a time, no matter which link asked for it. An operation outlives its link, because the customer
-//! stands at the terminal and not at the cable.
+//! One operation at a time, no matter which link asked for it. An operation outlives its link, because the customer can
+//! finish paying while the till is disconnected.
 
 use std::collections::VecDeque;
 use std::time::Instant;
@@ -21,7 +21,7 @@ const INSERT_CARD: u8 = 0x0A;
 const PLEASE_WAIT: u8 = 0x17;
 /// Bit of the till's configuration: it wants intermediate status.
 const WANTS_INTERMEDIATE: u8 = 0x08;
-/// The till alone closes the day.
+/// Configuration bit: only the till may close the day.
 const CONTROLS_DAYS: u8 = 0x20;
 /// Bits of the service byte of 06 20.
 const SERVICE_STATUS: u8 = 0x01;
@@ -43,7 +43,7 @@ pub(super) struct Conversation {
     pub(super) decoder: Decoder,
     registered: bool,
     intermediate: bool,
-    /// The first is sent and not acknowledged.
+    /// Packets to send. The first has been sent and awaits its acknowledgement.
     outbox: VecDeque<Packet>,
 }
 
@@ -57,7 +57,7 @@ impl Conversation {
 struct Work {
     conversation: u64,
     order: Order,
-    /// Nothing: the customer never comes.
+    /// `None` if the customer never presents a card.
     due: Option<Instant>,
 }
 
@@ -69,7 +69,7 @@ pub(super) struct Machine {
     work: Option<Work>,
     /// A till has said that it alone closes the day.
     is_controlled: bool,
-    /// What came of the work, for the conversation that asked.
+    /// The result of the operation, and the id of the conversation that requested it.
     finished: Option<(u64, Vec<Packet>)>,
     /// Events that the memory file does not have yet.
     pub(super) unsaved: Vec<Event>,
@@ -81,7 +81,7 @@ impl Machine {
         Machine { settings, ledger, fault, work: None, is_controlled: false, finished: None, unsaved: Vec::new() }
     }
 
-    /// Take what came in and append what goes out at once.
+    /// Process input and append the immediate reply.
     pub(super) fn feed(&mut self, conversation: &mut Conversation, bytes: &[u8], now: Now, out: &mut Vec<u8>) {
         if self.fault == Fault::Offline {
             conversation.decoder.clear();
@@ -95,7 +95,7 @@ impl Machine {
                     conversation.outbox.pop_front();
                     send_first(conversation, out);
                 }
-                // Said again.
+                // The till asks for a retransmission.
                 [codec::NACK_CLASS, errors::PLEASE_WAIT] => send_first(conversation, out),
                 [codec::NACK_CLASS, _] => conversation.outbox.clear(),
                 codec::ABORT_COMMAND => {
@@ -111,7 +111,7 @@ impl Machine {
         }
     }
 
-    /// Do what is due, and send what came of it if it was asked over this link.
+    /// Finish the operation if it is due, and send its result if this connection requested it.
     pub(super) fn tick(&mut self, conversation: &mut Conversation, now: Now, out: &mut Vec<u8>) {
         self.finish_due(now);
         if let Some((_, packets)) = self.finished.take_if(|(id, _)| *id == conversation.id)
@@ -121,7 +121,7 @@ impl Machine {
         }
     }
 
-    /// Do what is due, whether anybody listens or not.
+    /// Finish the operation if it is due, even with no till connected.
     pub(super) fn finish_due(&mut self, now: Now) {
         let is_due = |work: &mut Work| work.due.is_some_and(|due| due <= now.instant);
         if let Some(work) = self.work.take_if(is_due) {
@@ -130,7 +130,7 @@ impl Machine {
         }
     }
 
-    /// Somebody closes the day with the keys of the terminal. False: only the till may.
+    /// Close the day from the terminal's keypad. False if only the till may do that.
     pub(super) fn close_day(&mut self) -> bool {
         if !self.is_controlled {
             self.keep(Event::DayClosed);
@@ -166,7 +166,7 @@ impl Machine {
         }
     }
 
-    /// Begin to move money.
+    /// Start a payment, refund or reversal.
     fn begin(&mut self, conversation: &mut Conversation, order: Order, now: Now, out: &mut Vec<u8>) {
         let mut packets = Vec::new();
         if conversation.intermediate {
@@ -196,7 +196,7 @@ impl Machine {
         acknowledge(conversation, packets, out);
     }
 
-    /// Ask the bank, keep its answer and tell it.
+    /// Authorise and record the order, and return the packets that report it.
     fn perform(&mut self, order: Order, now: Now) -> Vec<Packet> {
         let declined = if let Fault::Refuse(code) = self.fault { Some(code) } else { None };
         let operation = self.ledger.prepare(order, declined, now.clock);
@@ -213,11 +213,11 @@ impl Machine {
         self.unsaved.push(event);
     }
 
-    /// Answer what moves no money.
+    /// Answer a command that moves no money.
     fn answer(&mut self, conversation: &mut Conversation, packet: &Packet, out: &mut Vec<u8>) {
         let packets = match packet.control {
             codec::REGISTRATION => match self.register(conversation, &packet.data) {
-                // Refused with its currency, before it is acknowledged.
+                // A wrong currency gets a NACK with the terminal's currency instead of an ACK.
                 answer if answer.refusal().is_some() => return answer.encode(out),
                 answer => vec![answer],
             },
@@ -271,7 +271,7 @@ fn read_fields(data: &[u8], skip: usize) -> Option<Vec<fields::Field<'_>>> {
     fields::parse(data.get(skip..)?).ok()
 }
 
-/// What moves money, or the code of what is wrong with it; nothing if the packet is another command.
+/// Parse a payment, refund or reversal into an order or an error code; `None` for any other command.
 fn read_order(packet: &Packet, own: u16) -> Option<Result<Order, u8>> {
     let (operation, skip) = match packet.control {
         codec::AUTHORISATION => (TerminalOperation::Sale, 0),

@@ -1,7 +1,7 @@
 //! Packets of ZVT: `class instruction length data`, pure and incremental.
 //!
 //! The length is one byte, or `FF low high` from 255 bytes on. The protocol has no start mark and no checksum, so the
-//! decoder takes only the control fields that it knows and skips every other byte: it finds its way again after noise.
+//! decoder takes only the control fields that it knows and skips every other byte: that resynchronises it after noise.
 
 use crate::frames::{Frames, Step};
 
@@ -10,7 +10,7 @@ pub const DATA_MAX: usize = 0xFFFF;
 /// This length byte means that the length follows in two bytes.
 const LONG: u8 = 0xFF;
 
-/// The two bytes that say what a packet is.
+/// The control field: class and instruction.
 pub type Control = [u8; 2];
 
 pub const STATUS_ENQUIRY: Control = [0x05, 0x01];
@@ -34,7 +34,7 @@ pub const ACK: Control = [0x80, 0x00];
 /// The class of a refusal; the instruction byte is the error, or says that the error is in the data.
 pub const NACK_CLASS: u8 = 0x84;
 pub const NACK_WITH_DATA: u8 = 0x1E;
-/// An error and a currency.
+/// Enough for an error code and a currency.
 const NACK_BYTES_MAX: usize = 8;
 
 /// Instructions of class 06, of either side, without 04 and 05: a stray 06 before another packet would look like them.

@@ -14,7 +14,7 @@ pub(crate) const ALREADY_REVERSED: u8 = 0xB4;
 pub(crate) const REVERSAL_NOT_POSSIBLE: u8 = 0xB5;
 pub(crate) const AMOUNT_TOO_LARGE: u8 = 0xC3;
 
-/// The code and a sentence.
+/// The message for a code, including the code itself.
 pub(crate) fn text(code: u8) -> String {
     format!("{} (code {code:02X})", sentence(code))
 }

@@ -1,6 +1,6 @@
-//! The till's side of a ZVT dialogue: reach the terminal, send one request, take what it reports until it ends.
+//! The till's side of a ZVT dialogue: connect, send one request, and collect the terminal's reports until it completes.
 //!
-//! A request is sent once and never again: what became of it after a silence is asked, not guessed. After any doubt the
+//! A request is sent once and never again: after a timeout its outcome is queried, not guessed. After any doubt the
 //! connection is dropped, so that no late packet is taken for the answer to the next request.
 
 use std::future::pending;
@@ -15,9 +15,9 @@ use super::report::{self, Status};
 use super::{Deadlines, errors, fields};
 use crate::port::{self, BytePort, Connector};
 
-/// One read takes the usual packet and more.
+/// More than a typical packet.
 const READ_BYTES: usize = 1024;
-/// A slip is shorter; a terminal that prints without end must not fill the memory.
+/// Longer than any slip. Stops a terminal that prints endlessly from filling the memory.
 const SLIP_LINES_MAX: usize = 200;
 /// A dialogue with more noise than this is given up.
 const NOISE_BYTES_MAX: usize = 1024;
@@ -36,15 +36,15 @@ const PATIENCE_MAX: Duration = Duration::from_secs(30 * 60);
 pub(super) enum Trouble {
     /// The request was not sent.
     Unreachable(String),
-    /// The request was not sent or not taken: another operation is running.
+    /// The request was not sent or not accepted, because another operation is running.
     Busy,
-    /// The terminal did not take the request.
+    /// The terminal rejected the request.
     Refused(u8),
     /// The request was sent, and what became of it is not known.
     Lost,
 }
 
-/// All that a terminal said to one request.
+/// Everything that the terminal reported for one request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Report {
     pub(super) status: Option<Status>,
@@ -53,7 +53,7 @@ pub(super) struct Report {
     pub(super) abort: Option<u8>,
 }
 
-/// A request to stop.
+/// Completes when the cashier cancels.
 pub(super) type Asked<'a> = Pin<&'a mut (dyn Future<Output = ()> + Send)>;
 
 pub(super) struct Link {
@@ -138,7 +138,7 @@ impl Link {
         }
     }
 
-    /// One request, up to its report.
+    /// Send one request and collect its report.
     async fn exchange(&mut self, request: &Packet, within: Duration, asked: Asked<'_>) -> Result<Report, Trouble> {
         let result = self.converse(request, within, asked).await;
         if matches!(result, Err(Trouble::Lost)) {
@@ -156,7 +156,7 @@ impl Link {
         match next.as_ref().and_then(Packet::refusal) {
             Some(errors::PLEASE_WAIT) => return Err(Trouble::Busy),
             Some(code) => return Err(Trouble::Refused(code)),
-            // Any other answer says that only its acknowledgement was lost.
+            // Any packet other than ACK means that the request was accepted and only the ACK was lost.
             None => drop(next.take_if(|packet| packet.control == codec::ACK)),
         }
         let (mut report, mut within) = (Report::default(), within);
@@ -186,7 +186,7 @@ impl Link {
     /// Take one packet of a dialogue and acknowledge it. True if it was the last.
     async fn take(&mut self, packet: Packet, report: &mut Report) -> Result<bool, Trouble> {
         let unclear = |error| {
-            tracing::warn!(%error, "the payment terminal is not understood");
+            tracing::warn!(%error, "cannot parse the payment terminal's status");
             Trouble::Lost
         };
         let last = match packet.control {
@@ -200,7 +200,7 @@ impl Link {
             codec::PRINT_LINE | codec::PRINT_TEXT => {
                 if let Err(error) = report::read_lines(&packet, self.currency, &mut report.slip) {
                     // A slip is not worth losing a payment over.
-                    tracing::warn!(%error, "a line of the terminal's slip is lost");
+                    tracing::warn!(%error, "cannot parse a line of the terminal's slip");
                 }
                 report.slip.truncate(SLIP_LINES_MAX);
                 false
@@ -248,7 +248,7 @@ impl Link {
         }
     }
 
-    /// Discard what has come since the last dialogue, without waiting. False if the port is found to be gone.
+    /// Discard pending input without waiting. False if the port turns out to be closed.
     fn forget_heard(&mut self) -> bool {
         self.decoder.clear();
         let is_open = port::forget_heard(&mut self.port);
@@ -265,7 +265,7 @@ impl Link {
     }
 }
 
-/// How long the terminal may stay silent from now on: after the status it may give minutes, in two digits.
+/// The timeout that an intermediate status asks for: an optional BCD byte of minutes after the status.
 fn patience(status: &[u8]) -> Duration {
     let minutes = status.get(1).map_or(0, |minutes| u64::from(minutes >> 4) * 10 + u64::from(minutes & 0x0F));
     Duration::from_secs(minutes * 60).min(PATIENCE_MAX)

@@ -3,8 +3,8 @@
 //! Pure. The protocol has no field for the kind of an operation: a reversal is recognised by the trace number of its
 //! original. A refund looks like a payment, except that some terminals say so in their text.
 //!
-//! Sums of the day (field 60) are one count and one sum for each brand of card, refunds already taken off. The tags of
-//! [`DAY_SALES`] and its neighbours, private ones, split them; a terminal without them has all in `sales`.
+//! Sums of the day (field 60) are one count and one sum for each brand of card, refunds already taken off. The private
+//! tags from [`DAY_SALES`] on separate sales from refunds; without them the net total is reported as `sales`.
 
 use domain::money::Money;
 use encoding_rs::IBM866;
@@ -25,7 +25,7 @@ pub const REFUND_TEXT: &str = "REFUND";
 pub const DAY_SALES: u16 = 0xDF01;
 pub const DAY_REFUNDS: u16 = 0xDF02;
 pub const DAY_COUNT: u16 = 0xDF03;
-/// Receipt numbers from and to, before the brands of field 60.
+/// The range of receipt numbers that precedes the brands in field 60.
 const TOTALS_HEAD_BYTES: usize = 4;
 /// A count and a sum of one brand.
 const BRAND_BYTES: usize = 1 + fields::AMOUNT_BYTES;
@@ -48,12 +48,12 @@ pub struct Status {
     pub card: String,
     pub text: String,
     pub totals: Option<TerminalTotals>,
-    /// There was more after a field that this version does not know.
+    /// Parsing stopped at a field that this version cannot read.
     pub is_cut: bool,
 }
 
 impl Status {
-    /// A terminal may know more fields than this version: what stands before them counts, if the result is among it.
+    /// Parsing stops at an unknown field. The fields before it are accepted if they include the result.
     pub fn parse(data: &[u8]) -> Result<Status, BadField> {
         let (found, unread) = fields::readable(data);
         if let Some(unread) = unread
@@ -86,7 +86,7 @@ impl Status {
         Ok(status)
     }
 
-    /// Whether it may be the report of such an operation, as far as a report shows that.
+    /// Whether this status is consistent with that kind of operation.
     pub fn is_of(&self, operation: TerminalOperation) -> bool {
         let is_reversal = self.original_trace.is_some();
         match operation {
@@ -150,7 +150,7 @@ fn plain_text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).trim_matches(['\0', ' ']).to_owned()
 }
 
-/// Two digits a byte; E is a digit that the terminal has hidden, F fills up.
+/// Two digits per byte; E is a digit masked by the terminal, F is padding.
 fn masked(number: &[u8]) -> String {
     let digits = number.iter().flat_map(|byte| [byte >> 4, byte & 0x0F]).filter(|digit| *digit != 0x0F);
     let digits: Vec<u8> = digits.collect();
@@ -182,7 +182,7 @@ pub fn read_lines(packet: &Packet, currency: u16, lines: &mut Vec<String>) -> Re
 }
 
 /// The character set is set at the terminal, not in the protocol: newer ones use UTF-8, older ones the DOS page of
-/// their country, which is 437 where the protocol comes from.
+/// their country, which is 437 in Germany, the protocol's home.
 fn line_text(bytes: &[u8], currency: u16) -> String {
     let text = match std::str::from_utf8(bytes) {
         Ok(text) => text.to_owned(),

@@ -1,11 +1,11 @@
-//! What the till asks a terminal for, as packets. Pure.
+//! Encodes the till's requests as packets. Pure.
 
 use super::codec::{self, Packet};
 use super::link::PASSWORD;
 use super::report;
 use super::{TerminalError, TerminalOperation, TerminalRequest, fields};
 
-/// The packet of a request that moves money, or why the protocol has none.
+/// The packet for a request that moves money, or an error if ZVT cannot express it.
 pub(super) fn packet(request: &TerminalRequest, currency: u16) -> Result<Packet, TerminalError> {
     if !request.amount.is_positive() || request.amount > fields::AMOUNT_MAX {
         return Err(TerminalError::Protocol { what: format!("an amount of {}", request.amount) });

@@ -1,6 +1,6 @@
 //! The simulated web server: requests in, answers out, each id run once. Pure.
 //!
-//! A task is done as soon as its request is heard; the fault `slow` delays its result.
+//! A task is done as soon as its request arrives; the fault `slow` delays its result.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Duration;
@@ -20,7 +20,7 @@ use crate::sim::register::handle::Speech;
 
 /// Requests whose results are remembered.
 const REQUESTS_MAX: usize = 10_000;
-/// The longest request, as the maker's own scripts have it.
+/// The request size limit, taken from the vendor's scripts.
 const BODY_BYTES_MAX: usize = 32_768;
 /// Tasks of one request.
 const TASKS_MAX: usize = 64;
@@ -32,11 +32,11 @@ pub struct Server {
     requests: HashMap<String, Heard>,
     /// Their ids, the oldest first.
     order: VecDeque<String>,
-    /// Requests that have come, to lose some of them.
+    /// Counts requests for the fault `loses`.
     count: u32,
 }
 
-/// A request that was heard.
+/// An accepted request.
 #[derive(Debug)]
 struct Heard {
     results: Vec<Value>,
@@ -73,7 +73,7 @@ impl Speech for Server {
 }
 
 impl Server {
-    /// The answer to a request; none if one of the two is lost. While answers are held back, no result is told.
+    /// The answer to a request; `None` if either is lost. While answers are held back, tasks are reported as blocked.
     pub(super) fn hear(&mut self, request: &Request<'_>, is_held: bool, now: Instant) -> Option<Vec<u8>> {
         self.count = self.count.wrapping_add(1);
         let lost = match self.register.fault {

@@ -27,7 +27,7 @@ type Refusal = u16;
 impl From<Denied> for Refusal {
     fn from(denied: Denied) -> Refusal {
         match denied {
-            // Which of the two it was is known where it is asked.
+            // The caller handles the other wrong state, a shift that is already open.
             Denied::WrongShiftState | Denied::ShiftClosed => errors::SHIFT_CLOSED,
             Denied::ShiftExpired => errors::SHIFT_EXPIRED,
             Denied::StorageFull => errors::STORAGE_FULL,
@@ -65,7 +65,7 @@ fn suffer(register: &CashRegister, word: &str) -> Result<(), Refusal> {
     }
 }
 
-/// Tasks that only ask have names that say so.
+/// Read-only tasks have names that start with `get`.
 fn is_change(word: &str) -> bool {
     !word.starts_with("get")
 }
@@ -209,7 +209,7 @@ fn line(register: &CashRegister, position: Position) -> Result<StoredLine, Refus
     Ok(StoredLine { name, quantity, measure, price, amount, tax_group, tax, department: DEPARTMENT })
 }
 
-/// The group of a tax among the registers.
+/// The register index of a tax.
 fn group(tax: &str) -> Result<u8, Refusal> {
     Ok(match tax {
         "vat18" | "vat20" | "vat22" => 0,
@@ -226,7 +226,7 @@ fn group(tax: &str) -> Result<u8, Refusal> {
     })
 }
 
-/// The place of a kind of payment among the registers.
+/// The register index of a payment type.
 fn place_of_payment(kind: &str) -> Result<usize, Refusal> {
     Ok(match kind {
         "cash" => 0,
@@ -272,7 +272,7 @@ fn fiscal(register: &CashRegister, made: Made) -> Value {
     })
 }
 
-/// A document by its tags.
+/// A stored document as fiscal tags.
 fn stored(register: &CashRegister, document: &StoredDocument) -> Value {
     let StoredDocument { number: place, at, sign, total, .. } = document;
     let mut tags = json!({

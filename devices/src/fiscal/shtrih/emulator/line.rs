@@ -22,7 +22,7 @@ struct Waiting {
 }
 
 impl Line {
-    /// Take what came in and append what goes out at once. True if an answer then waits for [`Line::release`].
+    /// Process input and append the immediate reply. True if an answer is then waiting for [`Line::release`].
     pub(super) fn feed(
         &mut self,
         registrar: &mut Registrar,
@@ -45,7 +45,7 @@ impl Line {
                 }
                 // The host asks again with ENQ.
                 Item::Nak => {}
-                // What should be an acknowledgement and is not leaves the answer waiting.
+                // Garbage in place of an ACK leaves the answer pending.
                 Item::Garbage if self.waiting.is_some() => {}
                 Item::Garbage | Item::BadFrame => out.push(codec::NAK),
                 Item::Frame(body) => {

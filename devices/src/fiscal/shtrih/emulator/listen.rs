@@ -11,13 +11,13 @@ use crate::port::BytePort;
 use crate::sim::fault::Fault;
 use crate::sim::listen::Emulated;
 
-/// Silence inside a frame that ends it; the default of real devices.
+/// The inter-byte timeout; the default of real devices.
 const BYTE_TIMEOUT: Duration = Duration::from_millis(50);
-/// One read takes the longest frame and more.
+/// More than the longest frame.
 const READ_BYTES: usize = 1024;
 
 impl Shtrih {
-    /// Take bytes, append the bytes that go out at once. Some if an answer waits, with how long it is delayed.
+    /// Process input and append the immediate reply. If an answer is pending, returns its delay.
     fn feed(&mut self, decoder: &mut Decoder, bytes: &[u8], out: &mut Vec<u8>) -> Option<Duration> {
         let waits = self.line.feed(&mut self.registrar, decoder, bytes, out);
         let delay = match self.registrar.register.fault {
@@ -31,7 +31,7 @@ impl Shtrih {
 impl Emulated for EmulatorHandle {
     /// Move bytes between one host and the device until the link ends or is cut.
     async fn serve(&self, mut port: impl BytePort + 'static) {
-        // An answer that an earlier link did not live to see is offered to this one.
+        // An answer left over from a dropped connection is offered to this one.
         self.with(|device| device.line.finish());
         let (mut cut, mut held) = (self.cut(), self.held());
         let mut decoder = codec::decoder();
@@ -79,6 +79,6 @@ async fn answer_due(due: Option<Instant>, held: &mut tokio::sync::watch::Receive
     if let Some(due) = due {
         tokio::time::sleep_until(due).await;
     }
-    // A device that is gone holds nothing back.
+    // An error means that the device was dropped, so there is nothing to wait for.
     let _free = held.wait_for(|held| !held).await.is_ok();
 }

@@ -24,7 +24,7 @@ const SYSTEM_ADMINISTRATOR: u32 = 30;
 /// The longest group of tags that one command carries.
 const TAGS_BYTES_MAX: usize = 250;
 
-/// Error codes that are answered.
+/// The error codes that the emulator returns.
 mod code {
     pub(super) const STORAGE_STATE: u8 = 0x02;
     pub(super) const STORAGE_FULL: u8 = 0x06;
@@ -55,7 +55,7 @@ mod code {
     pub(super) const ZERO_TOTAL: u8 = 0x8E;
 }
 
-/// What is being made in the fiscal storage by its two-step commands.
+/// A two-step fiscal storage command in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Begun {
     OpenShift,
@@ -71,7 +71,7 @@ pub(super) enum Roll {
     Ends,
     /// It has run out; the rest of the document is still to be printed.
     Stopped,
-    /// Another one was put in since.
+    /// A new roll has been loaded since.
     Loaded,
 }
 
@@ -86,7 +86,7 @@ pub(super) struct Registrar {
     unconfirmed_date: Option<chrono::NaiveDate>,
 }
 
-/// Reads a command from its front.
+/// A cursor over a command's parameters.
 struct Input<'a> {
     rest: &'a [u8],
 }
@@ -156,7 +156,7 @@ impl<'a> Input<'a> {
     }
 }
 
-/// Take each tag of a group: two bytes of number, two of length, a value.
+/// Visit each TLV entry: a two-byte tag, a two-byte length and the value.
 fn each_tag(tags: &[u8], mut take: impl FnMut(u16, &[u8])) -> Result<(), Refusal> {
     if tags.len() > TAGS_BYTES_MAX {
         return Err(code::BAD_LENGTH);

@@ -1,4 +1,4 @@
-//! The commands that the simulated Shtrih-Print scale obeys.
+//! The commands of the simulated Shtrih-Print scale.
 
 use chrono::{Datelike, Timelike};
 use domain::money::Money;
@@ -35,7 +35,7 @@ const SHORT_ARTICLE_BYTES: usize = ARTICLE_BYTES - 3;
 /// Settings of one byte that are read by an even command and written by the odd one after it.
 const SETTINGS: std::ops::RangeInclusive<u8> = 0x70..=0x89;
 const MODE_MENU: u16 = 1 << 12;
-/// Fixed, and zero at the start was found and the platform is at rest.
+/// Status bits: weight locked, initial zero found, platform stable.
 const WEIGHER_AT_REST: u8 = 0x15;
 const PAPER_AND_LABEL: u8 = 0x05;
 const CODE_MAX: u32 = 999_999;

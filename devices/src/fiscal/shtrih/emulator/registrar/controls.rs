@@ -5,11 +5,11 @@ use chrono::{NaiveDate, NaiveTime, Timelike};
 use super::{Input, Refusal, Registrar, Roll, code};
 use crate::text;
 
-/// The one table that has names: settings of the device, all one byte but the last, a text.
+/// The only table with named fields: device settings, one byte each except the last, which is text.
 const SETTINGS_TABLE: u8 = 1;
 const SETTINGS_NAME: &str = "ТИП И РЕЖИМ КАССЫ";
 const TEXT_FIELD: u8 = 10;
-/// The table of texts, whose rows are lines with one field: those of the last four that are set head every receipt.
+/// The text table, one line per row. Its last four rows, where set, are the receipt header.
 const TEXTS_TABLE: u8 = 4;
 const TEXT_ROWS: u16 = 14;
 const HEADER_ROWS: std::ops::RangeInclusive<u16> = 11..=TEXT_ROWS;
@@ -92,7 +92,7 @@ impl Registrar {
             0x21 => {
                 let [hour, minute, second] = three(input)?;
                 let time = NaiveTime::from_hms_opt(hour, minute, second).ok_or(code::BAD_VALUE)?;
-                let shown = self.register.clock().time().with_nanosecond(0).expect("zero is a part of every second");
+                let shown = self.register.clock().time().with_nanosecond(0).expect("zero nanoseconds is valid");
                 self.register.clock_offset += time - shown;
             }
             0x22 => self.unconfirmed_date = Some(date(input)?),

@@ -1,7 +1,7 @@
 //! Marked goods at the simulated registrar (FF4Dh, FF61h, FF67h, FF69h): it checks codes against its own sales.
 //!
-//! The signature of a code that has one is good. The state's system, which can always be reached, knows a unit as sold
-//! from the receipt that sells it to the one that takes it back.
+//! Any signature counts as valid. The simulated marking system is always online, and treats a unit as sold from its
+//! sale until its return.
 
 use std::collections::BTreeSet;
 
@@ -13,21 +13,21 @@ use crate::sim::register::memory::Operation;
 const SOLD_MAX: usize = 10_000;
 const KEPT_MAX: usize = 1_000;
 const SEPARATOR: u8 = 0x1D;
-/// Identifiers of what signs a code.
+/// GS1 application identifiers of a code's signature.
 const SIGNATURES: [&[u8; 2]; 3] = [b"91", b"92", b"93"];
 
-/// Planned states of a unit: sold and come back, whole or in part.
+/// Planned statuses of a unit: sold or returned, in whole or in part.
 const SOLD: [u8; 2] = [1, 2];
 const RETURNED: [u8; 2] = [3, 4];
 const UNCHANGED: u8 = 255;
 
-/// Checked and found good by the storage; the same and answered by the system; the same and in the right state.
+/// Check results: the signature is valid; the marking system has also answered; the status is also right.
 const GENUINE: u8 = 0b0011;
 const ANSWERED: u8 = 0b0111;
 const ALLOWED: u8 = 0b1111;
-/// Why a code was not checked: nothing signs it.
+/// The reason given when an unsigned code is not checked.
 const NO_SIGNATURE: u8 = 3;
-/// A code of a unit in the form that has 44 characters, and how it is recognised.
+/// The type of a 44-character marking code, and its recognition bytes.
 const CODE_TYPE: u8 = 5;
 const RECOGNISED: [u8; 3] = [0x44, 0x4D, 3];
 
@@ -36,13 +36,13 @@ pub(super) struct Marks {
     /// Checked, and neither kept nor dropped.
     checked: Option<(Vec<u8>, u8)>,
     kept: BTreeSet<Vec<u8>>,
-    /// Of the lines of the open receipt.
+    /// The codes bound to lines of the open receipt.
     bound: Vec<Vec<u8>>,
     sold: BTreeSet<Vec<u8>>,
 }
 
 impl Marks {
-    /// The answer of a check from its first byte, and the result.
+    /// The body of the answer to a check, and its result byte.
     fn check(&self, planned: u8, unit: &[u8]) -> (Vec<u8>, u8) {
         let parts = unit.split(|byte| *byte == SEPARATOR);
         if !parts.skip(1).any(|part| SIGNATURES.iter().any(|signature| part.starts_with(*signature))) {
@@ -62,7 +62,7 @@ impl Marks {
         self.bound.clear();
     }
 
-    /// The receipt has become a document: its units, as texts.
+    /// Record the closed receipt's units as sold or returned, and return their codes.
     pub(super) fn close(&mut self, operation: Operation) -> Vec<String> {
         self.kept.clear();
         let bound = std::mem::take(&mut self.bound);
@@ -77,7 +77,7 @@ impl Marks {
     }
 }
 
-/// Number and serial, without what signs them: by this the state's system knows a unit.
+/// The GTIN and serial number without the signature, which identify a unit in the marking system.
 fn identity(code: &[u8]) -> &[u8] {
     code.split(|byte| *byte == SEPARATOR).next().unwrap_or_default()
 }
@@ -124,11 +124,11 @@ impl Registrar {
         Ok(())
     }
 
-    /// The last line is of this unit; one that was not kept is checked now.
+    /// Bind a code to the last line. A code that was not kept earlier is checked now.
     fn bind(&mut self, input: &mut Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
         let length = input.byte()?;
         let unit = input.bytes(length.into())?.to_vec();
-        // It may be said that goods of this kind are only counted.
+        // Ignore the optional flag for goods that are tracked by quantity only.
         input.remainder();
         let open = self.open.as_ref().ok_or(code::RECEIPT_CLOSED)?;
         if self.marks.bound.len() >= open.lines.len() || unit.is_empty() {

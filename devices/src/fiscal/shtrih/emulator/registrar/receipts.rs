@@ -16,8 +16,8 @@ const TOTAL_MAX: Money = Money::from_minor(0xFF_FFFF_FFFF);
 const OLD_CLOSE_BYTES: usize = 125;
 /// The tax group without tax.
 const GROUP_NONE: u8 = 3;
-/// The older tax groups, which are bits of a line and for which the older command that closes a receipt has sums. The
-/// newer ones are the numbers below.
+/// The older tax groups are single bits in a line, and the older close command has sums only for them. The newer groups
+/// use the codes below.
 const OLDER_TAXES: usize = 6;
 const NEWER_TAXES: [u8; 4] = [129, 130, 132, 144];
 
@@ -25,7 +25,7 @@ const NEWER_TAXES: [u8; 4] = [129, 130, 132, 144];
 pub(super) struct OpenReceipt {
     pub(super) operation: Operation,
     pub(super) lines: Vec<StoredLine>,
-    /// Discounts below zero, surcharges above.
+    /// Negative for discounts, positive for surcharges.
     adjustments: Money,
     gross: Money,
 }

@@ -128,7 +128,7 @@ impl Registrar {
     /// A register by its number; nothing for a number that the device does not have.
     pub(crate) fn money_register(&self, number: u64) -> Option<Money> {
         let totals = &self.register.memory.totals;
-        // Registers of one family go by four: sale, buy, sale return, buy return.
+        // Registers come in groups of four: sale, buy, sale return, buy return.
         let place = |first: u64| {
             let offset = usize::try_from(number - first).expect("at most two bytes");
             (offset / 4, offset % 4)

@@ -67,7 +67,7 @@ impl Registrar {
                 let made = self.open_shift()?;
                 self.put_shift_document(made, out);
             }
-            // Connected, and nothing waits: the tax operator confirms each document at once.
+            // Connected, with nothing queued: the fiscal data operator confirms each document at once.
             0xFF39 => {
                 out.extend([1, 0, 0, 0, 0, 0, 0, 0]);
                 put_time(self.register.clock(), out);
@@ -158,7 +158,7 @@ impl Registrar {
     }
 }
 
-/// Type, confirmed by the tax operator, time, number, sign; then operation and sum, or the number of the shift.
+/// Type, confirmed by the fiscal data operator, time, number, sign; then operation and sum, or the number of the shift.
 fn put_document(document: &StoredDocument, out: &mut Vec<u8>) {
     let kind = match document.kind {
         StoredKind::OpenShift => 2,
