@@ -1,7 +1,7 @@
-//! Copies of a node's data, taken while it runs and restored while it does not.
+//! Backups of a node's data: taken while it runs, restored while it is stopped.
 //!
-//! A database in use is its file and its log together, so SQLite copies each as of one moment. The note of where a
-//! database stood is left out: a restored node must notice that it was restored.
+//! A live database spans its file and its write-ahead log, so SQLite itself takes a consistent snapshot of each.
+//! `node.state` is left out, so that a restored node detects the restore.
 
 use std::fs::{self, File};
 use std::io;
@@ -9,13 +9,13 @@ use std::path::{Path, PathBuf};
 
 use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbBackend, DbErr, Statement};
 
-/// Ends the name of the copy that is made of a database before its upgrade.
+/// The suffix of the copy that is made of a database before an upgrade.
 pub const BEFORE_UPGRADE: &str = ".before-upgrade";
-/// Begins the name of a folder that holds what a restore has replaced; a number follows.
+/// The prefix of the numbered folders that hold the files replaced by a restore.
 const REPLACED: &str = "replaced-";
-/// Lists the files of a whole copy, each with its size in bytes. It is written last.
+/// The manifest, which lists each file with its size. It is written last, so it marks a backup as complete.
 const LIST: &str = "BACKUP";
-/// A data folder holds few files: one with more than this is something else.
+/// A folder with more files than this cannot be a data folder.
 const FILES_MAX: usize = 10_000;
 
 #[derive(Debug, thiserror::Error)]
@@ -43,8 +43,7 @@ pub(crate) fn beside(file: &Path, end: &str) -> PathBuf {
     PathBuf::from(name)
 }
 
-/// What a copy leaves out: it belongs to this run of the node, can be made again, or was replaced by an earlier
-/// restore.
+/// Whether a backup skips this file: it is run-time state, can be regenerated, or was replaced by an earlier restore.
 fn is_left_out(name: &str) -> bool {
     let ends = ["-wal", "-shm", ".lock", ".seen", ".new", ".log", ".log.1", ".csv", BEFORE_UPGRADE];
     ends.iter().any(|end| name.ends_with(end))
@@ -52,7 +51,7 @@ fn is_left_out(name: &str) -> bool {
         || name.starts_with(REPLACED)
 }
 
-/// All files of `folder` that are copied, by their paths within it.
+/// The relative paths of the files to back up.
 fn files(folder: &Path) -> Result<Vec<PathBuf>, BackupError> {
     let (mut found, mut folders) = (Vec::new(), vec![PathBuf::new()]);
     while let Some(inner) = folders.pop() {
@@ -107,8 +106,8 @@ pub async fn back_up(data: &Path, to: &Path) -> Result<usize, BackupError> {
     Ok(files.len())
 }
 
-/// Restore a copy into the data folder of a node that is not running. What was there is moved into a folder within it,
-/// which is returned if there was anything.
+/// Restore a backup into the data folder of a stopped node. Existing files are moved to a subfolder, whose path is
+/// returned if there were any.
 pub fn put_back(from: &Path, data: &Path) -> Result<Option<PathBuf>, BackupError> {
     let not_whole = |reason: String| BackupError::NotWhole { path: from.to_owned(), reason };
     let list = fs::read_to_string(from.join(LIST)).map_err(|_| not_whole(format!("it has no file {LIST}")))?;
@@ -155,7 +154,7 @@ fn set_aside(data: &Path) -> Result<Option<PathBuf>, BackupError> {
     Ok(Some(aside))
 }
 
-/// Copy a database as of now into a file, which is there whole or not at all.
+/// Write a snapshot of a database to a file, atomically.
 pub(crate) async fn copy_database(database: &DatabaseConnection, to: &Path) -> Result<(), DbErr> {
     let begun = beside(to, ".new");
     let failed = |error: BackupError| DbErr::Custom(error.to_string());

@@ -1,11 +1,11 @@
-//! Copies of a node's data folder, for its operator: made and restored, each with lines about what was done.
+//! The backup and restore commands. Each returns a report for the operator.
 
 use std::path::Path;
 
 use crate::backup::{self, BackupError};
 use crate::database::Location;
 
-/// Copy a data folder, and say what is not in it.
+/// Back up a data folder, and report anything that is not included.
 pub async fn make(data: &Path, database: &Location, to: &Path) -> Result<String, BackupError> {
     let files = backup::back_up(data, to).await?;
     let mut told = format!("copied {files} files from {} to {}\n", data.display(), to.display());

@@ -1,5 +1,5 @@
-//! Opening a node's database: a SQLite file with one writer and a few readers, or PostgreSQL; and settings under which a
-//! committed receipt survives a power cut.
+//! Opening a node's database: a SQLite file with one writer and a few readers, or PostgreSQL; and settings under which
+//! a committed receipt survives a power cut.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -16,13 +16,13 @@ use crate::{backup, lease};
 
 /// Readers of one SQLite file: a till needs one, a server's pages a few.
 const READERS_MAX: u32 = 4;
-/// A writer that waits longer than this has met another process at the file.
+/// How long a writer waits for a lock that another process holds.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 /// Page cache of a connection, in KiB. A till keeps a million barcodes on disk and few of them in memory.
 const CACHE_KIB: u32 = 8 * 1024;
 
-/// Pages in the log before they are copied to the file: 16 MiB, or 64 with the account book's larger pages. That is
-/// rare enough that commits seldom wait for it, and that a page which many receipts change is copied once.
+/// WAL pages between checkpoints: 16 MiB, or 64 with the account book's larger pages. Commits then seldom wait for a
+/// checkpoint, and a page that many receipts change is copied only once.
 const CHECKPOINT_PAGES: u32 = 4_096;
 
 /// Connections of a node to PostgreSQL: documents of this many peers are committed at once.
@@ -41,7 +41,7 @@ const MIGRATE_LOOKS: Duration = Duration::from_millis(200);
 #[derive(Clone, PartialEq, Eq)]
 pub enum Location {
     File(PathBuf),
-    /// By its address, which may hold a password.
+    /// A connection URL, which may contain a password.
     Postgres(String),
 }
 
@@ -53,7 +53,7 @@ pub enum Location {
 pub struct NotPostgres;
 
 impl Location {
-    /// At `address`, or without one in `file`.
+    /// PostgreSQL at `address` if one is given, otherwise SQLite in `file`.
     pub fn of(address: Option<&str>, file: PathBuf) -> Result<Location, NotPostgres> {
         match address {
             None => Ok(Location::File(file)),
@@ -100,8 +100,8 @@ impl Database {
         }
     }
 
-    /// Open for a command that may run beside a node of another version: a new database is made, one from an earlier
-    /// version is left as it is, with an error.
+    /// Open for a command that may run alongside a node of another version. A missing database is created; an older one
+    /// is not upgraded, and gives an error.
     pub async fn open_beside<M: MigratorTrait>(at: &Location) -> Result<Database, DbErr> {
         let pool = match at {
             Location::File(file) if !file.is_file() => return Database::open::<M>(at).await,
@@ -140,7 +140,7 @@ impl Database {
         Ok(Database { writer: pool.clone(), reader: pool })
     }
 
-    /// The same, with the tables in a schema of their own beside others in that database.
+    /// Like [`Database::open_postgres`], with the tables in a separate schema.
     pub async fn open_postgres_schema<M: MigratorTrait>(
         url: &str,
         schema: &'static str,
@@ -163,7 +163,7 @@ impl Database {
         self.reader.execute_unprepared("SELECT version FROM seaql_migrations LIMIT 1").await.map(drop)
     }
 
-    /// Begin a transaction that writes. It takes the write lock at once, so that it never fails half-way for want of it.
+    /// Begin a write transaction. It takes the write lock at once, so that it cannot fail on the lock half-way.
     pub async fn begin(&self) -> Result<DatabaseTransaction, DbErr> {
         begin(&self.writer).await
     }
@@ -184,12 +184,12 @@ async fn connect_file(file: &Path, connections_max: u32) -> Result<DatabaseConne
     sea_orm::Database::connect(sqlite(&format!("sqlite://{}?mode=rwc", file.display()), connections_max)).await
 }
 
-/// Keep a way back from an upgrade. A node without room for the copy starts all the same.
+/// Copy the database so that the upgrade can be rolled back. The node starts even if there is no room for the copy.
 async fn keep_copy(writer: &DatabaseConnection, file: &Path) {
     let copy = backup::beside(file, backup::BEFORE_UPGRADE);
     match backup::copy_database(writer, &copy).await {
-        Ok(()) => tracing::info!(copy = %copy.display(), "the database is upgraded; a copy stays beside it"),
-        Err(error) => tracing::error!(%error, "the database is upgraded without a copy of what it was"),
+        Ok(()) => tracing::info!(copy = %copy.display(), "upgrading the database; a backup is kept beside it"),
+        Err(error) => tracing::error!(%error, "upgrading the database without a backup"),
     }
 }
 
@@ -199,8 +199,8 @@ fn sqlite(url: &str, connections_max: u32) -> ConnectOptions {
         .max_connections(connections_max)
         .min_connections(1)
         .acquire_timeout(Duration::from_secs(30))
-        // A file does not hang up: a ping before each statement would only double the work, and a new connection would
-        // lack what was set on the old one.
+        // File connections do not drop. A ping before each statement would double the work, and a recycled connection
+        // would lose its settings.
         .test_before_acquire(false)
         .idle_timeout(None)
         .max_lifetime(None)
@@ -218,7 +218,7 @@ fn sqlite(url: &str, connections_max: u32) -> ConnectOptions {
                 .foreign_keys(true)
                 .busy_timeout(BUSY_TIMEOUT)
                 .pragma("cache_size", format!("-{CACHE_KIB}"))
-                // What a statement needs to undo itself is small: it is not worth a file.
+                // Statement journals are small, so keep them in memory.
                 .pragma("temp_store", "MEMORY")
                 .pragma("wal_autocheckpoint", CHECKPOINT_PAGES.to_string())
         });
@@ -229,7 +229,7 @@ fn postgres(url: &str, connections_max: u32) -> ConnectOptions {
     let mut options = ConnectOptions::new(url);
     options
         .max_connections(connections_max)
-        // A page should say soon that the server is gone.
+        // Fail fast, so that a page can report that the server is down.
         .acquire_timeout(Duration::from_secs(5))
         .sqlx_logging(false)
         .map_sqlx_postgres_opts(|postgres| {
@@ -239,7 +239,7 @@ fn postgres(url: &str, connections_max: u32) -> ConnectOptions {
     options
 }
 
-/// Codes are searched by prefix, which goes wrong where text is sorted by the rules of a language.
+/// Warn if text is not sorted by bytes: prefix searches for codes go wrong under a locale's collation.
 async fn warn_of_order(pool: &DatabaseConnection) -> Result<(), DbErr> {
     let sql = "SELECT 'B' < 'a'";
     let row = pool.query_one_raw(Statement::from_string(pool.get_database_backend(), sql)).await?;
@@ -275,8 +275,8 @@ async fn migrate<M: MigratorTrait>(pool: &DatabaseConnection) -> Result<(), DbEr
     }
 }
 
-/// Upgrade the schema in one transaction: a process that dies in the middle leaves the old one. `fence`: only while this process
-/// still holds the lease.
+/// Upgrade the schema in one transaction: a process that dies in the middle leaves the old one. `fence`: only while
+/// this process still holds the lease.
 async fn upgrade<M: MigratorTrait>(pool: &DatabaseConnection, fence: Option<&lease::Fence>) -> Result<(), DbErr> {
     let transaction = begin(pool).await?;
     if let Some(fence) = fence {

@@ -1,4 +1,4 @@
-//! One file per table. Each takes from here what all of them need.
+//! One file per table. Their shared imports come from here.
 
 use sea_orm::entity::prelude::*;
 
@@ -48,7 +48,7 @@ pub mod shift;
 pub mod till_state;
 pub mod user_account;
 
-/// What joins tables: nothing. Queries name what they join, and reading a row needs no code for its neighbours.
+/// No relations are declared: queries spell out their joins, so an entity needs no code for other tables.
 #[derive(Clone, Copy, Debug, EnumIter)]
 pub enum Relation {}
 

@@ -1,8 +1,8 @@
-//! Leases: what only one process at a time may do, as rows of the database that is concerned.
+//! Leases give one process at a time a role. They are rows in the database that they protect.
 //!
-//! A lease has a holder until it expires by the clock of the database, and a fence that grows with every holder. A
-//! holder checks the fence in each transaction that writes: a process that slept past its lease finds a newer fence
-//! there, however sure it is. A transaction that has checked keeps others from taking the lease until it ends.
+//! A lease has a holder until it expires by the clock of the database, and a fencing token (the fence) that grows with
+//! every holder. A holder checks the fence in each transaction that writes: a process that slept past its lease finds a
+//! newer fence there and cannot write. A transaction that has checked keeps others from taking the lease until it ends.
 //!
 //! Invariants:
 //! - LE-1 No two processes hold the same role and fence.
@@ -20,21 +20,21 @@ const MAKE_TRIES_MAX: u32 = 5;
 const TABLE: &str = "CREATE TABLE IF NOT EXISTS lease (role TEXT NOT NULL PRIMARY KEY, holder TEXT NOT NULL, \
                      fence BIGINT NOT NULL, expires_ms BIGINT NOT NULL)";
 
-/// A lease as its holder knows it.
+/// The fencing token of a held lease.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, FromQueryResult)]
 pub struct Fence {
     pub role: String,
     pub fence: i64,
 }
 
-/// A lease as anybody sees it.
+/// The current state of a lease.
 #[derive(Clone, Debug, PartialEq, Eq, FromQueryResult)]
 pub struct Lease {
     pub role: String,
-    /// Empty: nobody's.
+    /// Empty if the lease is free.
     pub holder: String,
     pub fence: i64,
-    /// What is left of the time that the holder asked for; 0 or less: it has expired.
+    /// Time until expiry; zero or less if it has expired.
     pub left_ms: i64,
 }
 
@@ -54,7 +54,7 @@ pub enum FenceError {
 }
 
 impl Fence {
-    /// Nobody takes this lease from here to the end of `transaction`; an error if somebody has.
+    /// Check that the lease is still held, and block a takeover until `transaction` ends.
     pub async fn check(&self, transaction: &DatabaseTransaction) -> Result<(), FenceError> {
         let backend = transaction.get_database_backend();
         // The lock lets renewals pass and keeps takers out. SQLite has one writer anyway.
@@ -66,7 +66,7 @@ impl Fence {
     }
 }
 
-/// Make the table, also if another process does so at this moment.
+/// Create the table, even if another process is doing the same.
 pub async fn make_table(database: &DatabaseConnection) -> Result<(), DbErr> {
     let mut tries = 0;
     loop {
@@ -80,7 +80,7 @@ pub async fn make_table(database: &DatabaseConnection) -> Result<(), DbErr> {
     }
 }
 
-/// Let these roles be taken; those that are known stay as they are.
+/// Create free leases for these roles, leaving existing ones unchanged.
 pub async fn offer(database: &DatabaseConnection, roles: &[String]) -> Result<(), DbErr> {
     let backend = database.get_database_backend();
     for role in roles {
@@ -121,7 +121,7 @@ pub async fn renew(database: &DatabaseConnection, holder: &str, for_time: Durati
     Fence::find_by_statement(Statement::from_sql_and_values(backend, sql, values)).all(database).await
 }
 
-/// Give leases back. What is still being written under them is refused from here on.
+/// Release leases. Further writes under their fences are refused.
 pub async fn release(database: &DatabaseConnection, fences: &[Fence]) -> Result<(), DbErr> {
     let backend = database.get_database_backend();
     for Fence { role, fence } in fences {
@@ -146,7 +146,6 @@ pub async fn forget(database: &DatabaseConnection, prefix: &str, after: Duration
     Ok(())
 }
 
-/// Every lease there is.
 pub async fn all(database: &DatabaseConnection) -> Result<Vec<Lease>, DbErr> {
     let backend = database.get_database_backend();
     let sql = format!("SELECT role, holder, fence, expires_ms - {} AS left_ms FROM lease ORDER BY role", now(backend));

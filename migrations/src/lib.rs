@@ -64,8 +64,7 @@ impl MigratorTrait for CatalogueMigrator {
     }
 }
 
-/// The tables of a store server and of the head office: they know the same about the trade, one for itself, one for
-/// all.
+/// The tables of a store server and of the head office. They keep the same trade data, for one store or for all.
 #[derive(Debug)]
 pub struct ServerMigrator;
 

@@ -9,7 +9,7 @@ use sea_orm_migration::schema::{
 
 use crate::ddl::{key, table};
 
-/// The columns that every sum of sales has.
+/// The columns that the tables of sales totals share.
 const SUMS: [&str; 3] = ["receipts", "sales", "returns"];
 
 #[derive(Debug, DeriveMigrationName)]

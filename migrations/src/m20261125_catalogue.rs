@@ -11,8 +11,8 @@ pub struct Migration;
 const TABLES: [&str; 7] = [
     // `id` is the till's own number of an item; `body` is its row of the dataset as it came.
     "CREATE TABLE item (id INTEGER PRIMARY KEY, version INTEGER NOT NULL, body BLOB NOT NULL)",
-    // What identifies an item: 0 a barcode, 1 its code, 2 the number that scales use. New ones wait in the small table
-    // and go to the large one together: one by one each would rewrite a page of it.
+    // What identifies an item: 0 a barcode, 1 its code, 2 the number that scales use. New rows collect in the small
+    // table and are merged into the large one in bulk, because each single insert would rewrite a page.
     "CREATE TABLE pos_identity (value TEXT NOT NULL, kind INTEGER NOT NULL, item INTEGER NOT NULL,
         PRIMARY KEY (value, kind, item)) WITHOUT ROWID",
     "CREATE TABLE pos_identity_recent (value TEXT NOT NULL, kind INTEGER NOT NULL, item INTEGER NOT NULL,

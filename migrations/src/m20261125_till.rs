@@ -1,4 +1,4 @@
-//! Tables of a till: the journal that is only appended to, where the till stands, receipts that ended, what came back.
+//! Tables of a till: the append-only journal, its current state, finished receipts and returned lines.
 
 use sea_orm_migration::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Tables of the account book: blocks, the rows and pages as of them, and runs of the index of old transfers.
+//! Tables of the account book: blocks, snapshots of rows and accounts, and runs of the index of old transfers.
 //!
 //! They are a database of their own: the book is restored, copied and verified apart from the trade.
 
@@ -7,7 +7,7 @@ use sea_orm_migration::prelude::*;
 #[derive(Debug, DeriveMigrationName)]
 pub struct Migration;
 
-/// Numbers before bytes: SQLite then answers questions about numbers without reading a block.
+/// Numeric columns come before blobs, so that SQLite can read them without loading a block.
 const TABLES: [&str; 5] = [
     "CREATE TABLE account_block (number {KEY} PRIMARY KEY, elapsed_ms BIGINT NOT NULL, day INTEGER NOT NULL, \
      posting_count BIGINT NOT NULL, previous {BYTES} NOT NULL, hash {BYTES} NOT NULL, changes {BYTES} NOT NULL, \
@@ -18,7 +18,7 @@ const TABLES: [&str; 5] = [
      bytes {BYTES} NOT NULL)",
     "CREATE TABLE account_run (number {KEY} PRIMARY KEY, first_block BIGINT NOT NULL, last_block BIGINT NOT NULL, \
      bytes {BYTES} NOT NULL)",
-    // A run and a page of it in one number: the run times 65,536 and the page.
+    // The key is run number × 65,536 + page number.
     "CREATE TABLE account_run_page (number {KEY} PRIMARY KEY, bytes {BYTES} NOT NULL)",
 ];
 

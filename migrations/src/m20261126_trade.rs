@@ -15,7 +15,7 @@ pub struct Migration;
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
         for (table, column) in columns() {
-            // SQLite adds one column in one statement.
+            // SQLite can add only one column per statement.
             manager.alter_table(Table::alter().table(table).add_column(column).to_owned()).await?;
         }
         for table in [parked_receipt(), parked_recall(), mark(), mark_claim(), audit(), returned_fiscal()] {
@@ -24,7 +24,7 @@ impl MigrationTrait for Migration {
         for index in indexes() {
             manager.create_index(index).await?;
         }
-        // Few receipts are not sales, and reports on them must not search all that are.
+        // A partial index, so that reports on the few receipts that are not sales need not scan the sales.
         let unsold = "CREATE INDEX receipt_no_sale ON receipt (kind, business_day) WHERE kind <> 'sale'";
         manager.get_connection().execute_unprepared(unsold).await?;
         Ok(())

@@ -1,4 +1,4 @@
-//! A till's catalogue file can be compared with its store: every row has its version, and the file says how it is laid out.
+//! Adds row versions and a layout number to a till's catalogue file, so that it can be compared with the store's.
 
 use sea_orm_migration::prelude::*;
 

@@ -1,4 +1,4 @@
-//! The index by which tiers find the few sums that are due: partitioning a database had dropped it.
+//! Recreates the index of customer totals that are due for a tier check, which partitioning had dropped.
 
 use sea_orm_migration::prelude::*;
 

@@ -1,8 +1,8 @@
 //! Partitions of the growing trade tables, on PostgreSQL: one per month of business days, receipts within it by store.
 //!
 //! A report reads only the months it covers, a batch writes into one small index instead of one that grows for ever,
-//! and an old month can go as a whole. Months are created before they begin. What a wrong clock dates elsewhere is
-//! in `_other`, and moves when its month is created. In a SQLite file no table is partitioned.
+//! and an old month can be dropped as a whole. Months are created before they begin. Rows dated outside them by a wrong
+//! clock go to `_other`, and move when their month is created. In a SQLite file no table is partitioned.
 //!
 //! The key of a partitioned table includes the day. So the schema does not stop two receipts of different days from
 //! having the same uid or number: the code that writes them does, under the lock of their store's cursor.
@@ -12,21 +12,21 @@ use std::collections::BTreeSet;
 use chrono::{Datelike, Days, Months, NaiveDate};
 use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, DbErr, Statement, TransactionTrait, TryGetable};
 
-/// Months before and after the current one. What a store sends again is at most 35 days old.
+/// Months before and after the current one. Documents that a store resends are at most 35 days old.
 const BEHIND: u32 = 2;
 const AHEAD: u32 = 2;
 /// Partitions of a month, by store.
 const STORE_PARTS: u32 = 4;
 /// How many months back get partitions of their own when a database is converted.
 const CONVERTED_MAX: u32 = 120;
-/// Writers are not kept waiting for longer: the next run tries again.
+/// Limits how long writers are blocked. After a timeout the next run tries again.
 const LOCK_WITHIN: &str = "SET LOCAL lock_timeout = '5s'";
 
 struct Table {
     name: &'static str,
     key: &'static str,
     by_store: bool,
-    /// Name, what comes between CREATE and INDEX, and what it is of.
+    /// Name, modifier (such as UNIQUE) and definition.
     indexes: &'static [(&'static str, &'static str, &'static str)],
 }
 
@@ -53,7 +53,7 @@ const fn sums(name: &'static str, key: &'static str) -> Table {
     Table { name, key, by_store: false, indexes: &[] }
 }
 
-/// Partition tables that are in one piece, with everything they hold.
+/// Convert the unpartitioned tables into partitioned ones, keeping their rows.
 pub async fn convert(connection: &impl ConnectionTrait) -> Result<(), DbErr> {
     let today = today(connection).await?;
     for table in &TABLES {
@@ -97,7 +97,7 @@ pub async fn keep(database: &DatabaseConnection) -> Result<u32, DbErr> {
     keep_around(database, today).await
 }
 
-/// The same as if it were `today`.
+/// Like [`keep`], for a given date.
 pub async fn keep_around(database: &DatabaseConnection, today: NaiveDate) -> Result<u32, DbErr> {
     let mut made = 0;
     for table in &TABLES {

@@ -1,5 +1,5 @@
-//! A database for one test: a file in its folder; or, with `OPENSTORE_TEST_POSTGRES` set to `postgres://user@host:port`, a
-//! database made on that server.
+//! A database for one test: a file in its folder; or, with `OPENSTORE_TEST_POSTGRES` set to
+//! `postgres://user@host:port`, a database made on that server.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
@@ -12,7 +12,7 @@ use crate::database::{Database, Location};
 /// The server on which tests make their databases.
 pub const SERVER: &str = "OPENSTORE_TEST_POSTGRES";
 
-/// The place of `file` in a test's folder: always the same for the same file, so that a node can be restarted.
+/// The database for `file` in a test's folder: always the same for the same file, so that a node can be restarted.
 pub async fn location(folder: &Path, file: &str) -> Location {
     let Ok(server) = std::env::var(SERVER) else { return Location::File(folder.join(file)) };
     let mut hasher = DefaultHasher::new();
@@ -31,7 +31,7 @@ pub async fn location(folder: &Path, file: &str) -> Location {
     Location::Postgres(format!("{server}/{name}"))
 }
 
-/// The address of that place, for a node's settings; none: a file in its data folder.
+/// The URL of that database, for a node's settings; `None` for SQLite.
 pub async fn address(folder: &Path, file: &str) -> Option<String> {
     match location(folder, file).await {
         Location::File(_) => None,

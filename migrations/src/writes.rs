@@ -1,14 +1,15 @@
 //! Writes of one transaction that go to the database together.
 //!
-//! Each statement for SQLite is handed to another thread and back. For the small rows of a receipt this costs more than writing them.
+//! Each statement for SQLite is handed to another thread and back. For the small rows of a receipt this costs more than
+//! writing them.
 
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Statement, Value};
 
-/// Statements in one text at most. Longer texts seldom repeat, so SQLite would have to prepare each of them anew.
+/// The most statements in one batch. Longer batches seldom repeat, so SQLite would have to prepare each one afresh.
 const WAITING_MAX: usize = 16;
 
-/// A batch of writes, run in order. Call [`Writes::flush`] before you read what they changed and before you commit: dropping
-/// the batch discards what is not flushed.
+/// A batch of writes, run in order. Call [`Writes::flush`] before you read what they changed and before you commit:
+/// dropping the batch discards what is not flushed.
 pub struct Writes<'t> {
     transaction: &'t DatabaseTransaction,
     sql: String,
@@ -26,7 +27,7 @@ impl<'t> Writes<'t> {
         self.transaction
     }
 
-    /// Text in quotes in the SQL must not contain `$`: it is taken for a value.
+    /// String literals in the SQL must not contain `$`, which is read as a placeholder.
     pub async fn add(&mut self, statement: Statement) -> Result<(), DbErr> {
         if statement.db_backend != DbBackend::Sqlite {
             return self.transaction.execute_raw(statement).await.map(|_| ());
@@ -47,8 +48,8 @@ impl<'t> Writes<'t> {
     }
 }
 
-/// Append a statement with its values in the order in which it asks for them. SQLite takes a value such as `$7` for one with a name, and
-/// looks for each name among all others: with the lines of a large receipt this takes longer than to write them.
+/// Append a statement, rewriting `$n` to positional `?` parameters. SQLite treats `$7` as a named parameter and finds
+/// names by linear search, which for a large receipt takes longer than the writes.
 fn append(all: &mut String, bound: &mut Vec<Value>, statement: Statement) {
     let values = statement.values.map(|values| values.0).unwrap_or_default();
     let mut rest = statement.sql.as_str();
@@ -62,7 +63,7 @@ fn append(all: &mut String, bound: &mut Vec<Value>, statement: Statement) {
         all.push('?');
         rest = &rest[place + 1..];
         let digits = rest.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(rest.len());
-        // One that is not there is bound as nothing by the driver too.
+        // A missing value is bound as NULL, as the driver would do.
         let number = rest[..digits].parse::<usize>().ok().and_then(|number| number.checked_sub(1));
         bound.push(number.and_then(|at| values.get(at).cloned()).unwrap_or(Value::BigInt(None)));
         rest = &rest[digits..];

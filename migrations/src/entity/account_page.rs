@@ -1,4 +1,4 @@
-//! Accounts as they were after a block: they speed up a start.
+//! Snapshots of accounts after a block, which speed up startup.
 
 use super::*;
 
@@ -7,9 +7,9 @@ use super::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub number: i64,
-    /// The block.
+    /// The block number.
     pub as_of: i64,
-    /// Of number, block and bytes.
+    /// Covers `number`, `as_of` and `bytes`.
     pub checksum: i64,
     pub bytes: Vec<u8>,
 }

@@ -5,7 +5,7 @@ use super::*;
 #[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
 #[sea_orm(table_name = "account_run_page")]
 pub struct Model {
-    /// The run times 65,536, and the page.
+    /// Run number × 65,536 + page number.
     #[sea_orm(primary_key, auto_increment = false)]
     pub number: i64,
     pub bytes: Vec<u8>,

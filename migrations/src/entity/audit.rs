@@ -1,4 +1,4 @@
-//! What a report for loss prevention lists, by the id of the document that says so.
+//! An event for the loss prevention report, keyed by the id of its document.
 
 use super::*;
 
@@ -14,7 +14,7 @@ pub struct Model {
     pub at_ms: i64,
     /// Seconds by which the till's clock is east of UTC.
     pub offset_s: i64,
-    /// As `messages::v1::document::AuditKind` is written.
+    /// A serialised `messages::v1::document::AuditKind`.
     pub kind: String,
     pub operator: String,
     pub subject: String,

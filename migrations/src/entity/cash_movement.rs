@@ -1,4 +1,4 @@
-//! Cash put into a drawer or taken out of it, by the id of the document that says so.
+//! Cash put into a drawer or taken out of it, keyed by the id of its document.
 
 use super::*;
 
@@ -14,7 +14,7 @@ pub struct Model {
     pub operator: String,
     pub amount: i64,
     pub reason: String,
-    /// As `messages::v1::document::CashKind` is written.
+    /// A serialised `messages::v1::document::CashKind`.
     pub kind: String,
     pub offset_s: i64,
 }

@@ -11,7 +11,7 @@ pub struct Model {
     pub day: Date,
     #[sea_orm(primary_key, auto_increment = false)]
     pub till: i64,
-    /// False: the till was away, and the day was closed without it.
+    /// False if the till was offline and the day was closed without it.
     pub reported: bool,
     pub receipts: i64,
     pub sales: i64,

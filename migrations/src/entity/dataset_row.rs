@@ -1,4 +1,4 @@
-//! Rows of datasets as they travel: the newest of each key, a removed one as a tombstone.
+//! Dataset rows in wire format: the latest version of each key, with tombstones for removed rows.
 
 use super::*;
 

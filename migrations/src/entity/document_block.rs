@@ -1,4 +1,4 @@
-//! Consecutive documents that need not be sent or applied any more, compressed: a node that lost them asks for them.
+//! A compressed block of consecutive delivered documents, archived for a node that may lose them.
 
 use super::*;
 

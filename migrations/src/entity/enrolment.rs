@@ -1,4 +1,4 @@
-//! Tokens by which a node may be enrolled once.
+//! One-time enrolment tokens.
 
 use super::*;
 
@@ -9,7 +9,7 @@ pub struct Model {
     pub id: String,
     pub name: String,
     pub role: String,
-    /// What proves that somebody has the token; not the token itself.
+    /// The HMAC key derived from the token's secret; not the secret itself.
     pub secret: Vec<u8>,
     pub expires_ms: i64,
     /// The key that was enrolled with it.

@@ -1,4 +1,4 @@
-//! Something a person must look at: it was kept, and it is not as it should be.
+//! An anomaly that needs an operator's attention. The data concerned was stored anyway.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Who was not let in: one row per minute, peer and reason, however often it was tried.
+//! Refused connections: one row per minute, peer and reason, with a count.
 
 use super::*;
 
@@ -13,6 +13,6 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub reason: String,
     pub count: i64,
-    /// What was said, the first time.
+    /// The message of the first refusal.
     pub sentence: String,
 }

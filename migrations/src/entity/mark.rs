@@ -1,4 +1,4 @@
-//! A marked unit and the last receipt that sold it or took it back, wherever in the chain that is known.
+//! A marked unit, and the last known receipt from any store that sold or returned it.
 
 use super::*;
 

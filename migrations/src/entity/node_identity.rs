@@ -1,4 +1,4 @@
-//! Which database this is. One row.
+//! The identity of this database. One row.
 
 use super::*;
 
@@ -7,9 +7,9 @@ use super::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub id: i32,
-    /// Random, drawn when the database is made: another database at the same place has another.
+    /// Random, generated with the database, so that a replacement database has a different one.
     pub incarnation: i64,
     pub created_ms: i64,
-    /// The node above knows where this database stands. Until then it may be an old copy, or new where another was.
+    /// Reconciled with the node above. Until then it may be a restored backup, or a new database replacing another.
     pub compared: bool,
 }

@@ -9,7 +9,7 @@ pub struct Model {
     pub key: String,
     pub name: String,
     pub role: String,
-    /// Of its newest certificate.
+    /// When its newest certificate became valid.
     pub issued_ms: i64,
     pub expires_ms: i64,
     pub revoked_ms: Option<i64>,

@@ -17,10 +17,10 @@ pub struct Model {
     pub origin_chain: Vec<u8>,
     pub created_ms: i64,
     pub body: Vec<u8>,
-    /// Who brought it, and what that node is.
+    /// The name and role of the node that delivered it.
     pub peer: String,
     pub peer_role: String,
-    /// What an operator reads.
+    /// Shown to the operator.
     pub reason: String,
     pub parked_ms: i64,
     /// How often it was retried.

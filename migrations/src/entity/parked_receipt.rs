@@ -1,4 +1,4 @@
-//! A parked receipt, until another takes over its goods.
+//! A parked receipt, waiting to be recalled into another.
 
 use super::*;
 
@@ -19,6 +19,6 @@ pub struct Model {
     /// The till that has it, and since when.
     pub taken_by: Option<i64>,
     pub taken_ms: Option<i64>,
-    /// `messages::v1::receipt::Receipt` as it stood.
+    /// `messages::v1::receipt::Receipt` when it was parked.
     pub body: Vec<u8>,
 }

@@ -10,6 +10,6 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub incarnation: i64,
     pub since_ms: i64,
-    /// None: the one that counts.
+    /// `None` for the current incarnation.
     pub replaced_ms: Option<i64>,
 }

@@ -1,4 +1,4 @@
-//! A receipt as it was closed, or the number that one without a sale took. Amounts are minor units.
+//! A closed receipt, or a cancelled or parked one that used up a number. Amounts are in minor units.
 
 use super::*;
 
@@ -16,7 +16,7 @@ pub struct Model {
     pub kind: String,
     pub total: i64,
     pub at_ms: i64,
-    /// `messages::v1::receipt::Receipt` as it came.
+    /// `messages::v1::receipt::Receipt` as received.
     pub body: Vec<u8>,
     pub shift: i64,
     /// What identifies the fiscal document, if there is one.

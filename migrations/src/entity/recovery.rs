@@ -1,5 +1,4 @@
-//! How far a database that was restored from an older copy has recovered what it had sent. No row: no recovery is
-//! running.
+//! Progress in recovering sent documents after a restore. There is a row only while a recovery is running.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Returns that name their sale by its fiscal document, until and after that sale is known here.
+//! Returns that refer to their sale by its fiscal document, whether or not that sale is known here yet.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! How much of a line of a receipt came back by which return, wherever that was made.
+//! How much of a receipt line each return took back, in any store.
 
 use super::*;
 

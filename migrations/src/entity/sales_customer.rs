@@ -1,4 +1,4 @@
-//! Sums of a card or phone in a store on a business day.
+//! Totals per card or phone number, store and business day.
 
 use super::*;
 
@@ -7,7 +7,7 @@ use super::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub number: String,
-    /// Zero: money paid for goods; else a programme: points earned and taken back.
+    /// 0 for money paid for goods; otherwise a loyalty programme, for points earned and taken back.
     #[sea_orm(primary_key, auto_increment = false)]
     pub asset: i64,
     #[sea_orm(primary_key, auto_increment = false)]

@@ -1,4 +1,4 @@
-//! Sums of a till's hour of a business day.
+//! Totals per till and hour of a business day.
 
 use super::*;
 

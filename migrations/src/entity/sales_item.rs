@@ -1,4 +1,4 @@
-//! Sums of an item in a store on a business day.
+//! Totals per item, store and business day.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Sums of a kind of tender in a store on a business day, net of change.
+//! Totals per tender kind, store and business day, net of change.
 
 use super::*;
 

@@ -7,11 +7,11 @@ use super::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub name: String,
-    /// Protocol and address: another device at this name is another memory.
+    /// Protocol and address. If they change, what is known about the scale's memory no longer applies.
     pub device: String,
-    /// It was emptied once and holds only what was written here.
+    /// The scale has been cleared once, so it holds only what this server wrote.
     pub begun: bool,
-    /// Somebody took everything off on purpose.
+    /// An operator emptied the scale on purpose.
     pub paused: bool,
     pub keys_digest: Option<i64>,
     pub checked_ms: Option<i64>,

@@ -1,4 +1,4 @@
-//! An article in the memory of a label scale, by a digest of all its fields; without one it may be anything.
+//! An article in a label scale's memory, as a digest of all its fields. Without a digest its contents are unknown.
 
 use super::*;
 

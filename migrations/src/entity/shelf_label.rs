@@ -1,4 +1,4 @@
-//! An item whose price label on the shelf has needed replacing since all labels were last right.
+//! An item whose shelf label has gone out of date since all labels were last up to date.
 
 use super::*;
 
@@ -7,7 +7,7 @@ use super::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub item: String,
-    /// Of the catalogue in which its price or name changed.
+    /// The catalogue version in which its price or name changed.
     pub version: i64,
     /// The new label is on the shelf.
     pub hung: bool,

@@ -1,4 +1,4 @@
-//! Up to which version of the catalogue changes were noted for the labels on shelves.
+//! The catalogue version up to which changes have been checked for shelf labels.
 
 use super::*;
 

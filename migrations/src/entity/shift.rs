@@ -20,10 +20,10 @@ pub struct Model {
     pub over_short: Option<i64>,
     pub sales: Option<i64>,
     pub returns: Option<i64>,
-    /// `messages::v1::document::ShiftTotals` as it came.
+    /// `messages::v1::document::ShiftTotals` as received.
     pub totals: Option<Vec<u8>>,
     /// Seconds by which the till's clock is east of UTC.
     pub offset_s: i64,
-    /// `messages::v1::document::ShiftClosed` as it came.
+    /// `messages::v1::document::ShiftClosed` as received.
     pub closing: Option<Vec<u8>>,
 }
