@@ -1,10 +1,11 @@
-//! Fiscal registrars: what a till asks of one, and the list of the protocols that are spoken.
+//! Fiscal registrars: what a till asks of one, and the list of supported protocols.
 //!
-//! Invariants: [`FiscalDevice::register`] makes at most one fiscal document. When its outcome is not known it answers
-//! [`FiscalError::NoAnswer`] and the caller looks with [`FiscalDevice::state`] and [`FiscalDevice::find_document`]
+//! Invariants: [`FiscalDevice::register`] makes at most one fiscal document. When its outcome is not known it returns
+//! [`FiscalError::NoAnswer`] and the caller checks with [`FiscalDevice::state`] and [`FiscalDevice::find_document`]
 //! before it registers anything again. Any other error means that no document was made.
 //!
-//! To add a protocol: write one file here and add one line to [`all`].
+//! To add a protocol: write its driver and, beside it, its emulator, and add it to [`all`]. The emulator implements
+//! `Speech` on top of the shared `CashRegister`, and [`Emulated`] for its `RegistrarHandle`.
 
 use std::io;
 use std::path::Path;
@@ -18,8 +19,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::choice::{Chosen, Protocol};
 use crate::port::Connector;
-use crate::sim::atol::AtolHandle;
-use crate::sim::shtrih::{EmulatorHandle, EmulatorSettings};
+use crate::sim::EmulatorSettings;
+use crate::sim::emulator::Emulator;
+use crate::sim::listen::Emulated;
+use crate::sim::register::handle::{RegistrarHandle, Speech};
 
 pub mod atol;
 mod details;
@@ -32,8 +35,8 @@ pub use details::FiscalDetails;
 pub use marks::{LineMark, MarkCheck, SalePermission};
 pub use settings::{FiscalSettings, Login, NotTaxSystem, TaxSystem};
 
-/// One line of a fiscal receipt, with the price on the shelf. The amount is the truth: after discounts it may differ from price x
-/// quantity.
+/// One line of a fiscal receipt. `price` is the shelf price; `amount` is authoritative, and after discounts may differ
+/// from price x quantity.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FiscalLine {
     pub name: String,
@@ -139,16 +142,16 @@ pub struct FiscalTotals {
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FiscalError {
-    /// The command was sent and its outcome is not known: look before registering again.
+    /// The command was sent and its outcome is unknown: check the device before registering again.
     #[error("the fiscal device did not answer to \"{command}\": check its last document before trying again")]
     NoAnswer { command: &'static str },
     /// The device could not be reached; nothing that changes it was sent.
     #[error("the fiscal device is not reachable ({reason}): check its power and cable")]
     Offline { reason: String },
-    /// The device said no; no document was made. The text names the code as the makers of the device write it.
+    /// The device rejected the command; no document was made. The text gives the code in the vendor's notation.
     #[error("the fiscal device refuses: {text}")]
     Refused { code: u16, text: String },
-    /// The device or the request does not keep the protocol; no document was made.
+    /// The device or the request violates the protocol; no document was made.
     #[error("the fiscal device cannot do this: {what}")]
     Protocol { what: String },
 }
@@ -171,13 +174,14 @@ pub trait FiscalDevice: Send {
 
     fn open_shift<'a>(&'a mut self, operator: &'a str) -> BoxFuture<'a, Result<FiscalSign, FiscalError>>;
 
-    /// Make one whole fiscal document. Refused half-way, the begun document is cancelled before the answer.
+    /// Make one complete fiscal document. If the device refuses half-way, the open document is cancelled before
+    /// returning.
     fn register<'a>(&'a mut self, receipt: &'a FiscalReceipt) -> BoxFuture<'a, Result<FiscalSign, FiscalError>>;
 
     /// The document with this number, if the storage has it.
     fn find_document(&mut self, number: u32) -> BoxFuture<'_, Result<Option<FiscalDocument>, FiscalError>>;
 
-    /// Cancel the begun document; fine when there is none.
+    /// Cancel the open document, if there is one.
     fn cancel_document(&mut self) -> BoxFuture<'_, Result<(), FiscalError>>;
 
     fn close_shift<'a>(&'a mut self, operator: &'a str) -> BoxFuture<'a, Result<FiscalSign, FiscalError>>;
@@ -195,12 +199,13 @@ pub trait FiscalDevice: Send {
     /// Print plain text that is not part of a fiscal document.
     fn print_text<'a>(&'a mut self, lines: &'a [String]) -> BoxFuture<'a, Result<(), FiscalError>>;
 
-    /// The last document was made, but the paper ran out while it was being printed. The rest is printed before the next document.
+    /// The last document was made, but the paper ran out while it was being printed. The rest is printed before the
+    /// next document.
     fn is_unprinted(&self) -> bool {
         false
     }
 
-    /// Check the code of a unit that is to be sold or to come back. One that is refused is not kept for the receipt.
+    /// Check the marking code of a unit to be sold or returned. A rejected code is not kept for the receipt.
     fn check_mark<'a>(
         &'a mut self,
         _kind: FiscalKind,
@@ -219,35 +224,54 @@ pub trait FiscalDevice: Send {
     }
 }
 
-/// The answer of a driver that lacks something.
+/// The error for an operation that a driver does not support.
 fn cannot<'a, T: Send + 'a>(what: &'static str) -> BoxFuture<'a, Result<T, FiscalError>> {
     Box::pin(async move { Err(FiscalError::Protocol { what: format!("its driver does not {what}") }) })
 }
 
+type Driver = fn(Connector, FiscalSettings) -> Box<dyn FiscalDevice>;
+type Standalone = fn(EmulatorSettings, Option<&Path>) -> io::Result<Box<dyn Emulator>>;
+
 /// A protocol that the till can be set to.
 pub struct FiscalProtocol {
-    /// The word in the settings.
+    /// Its name in the settings.
     pub name: &'static str,
-    pub driver: fn(Connector, FiscalSettings) -> Box<dyn FiscalDevice>,
-    /// An emulated device in this process, with what it remembers in a file. The file is the same for every protocol; one
-    /// that is not emulated answers `Unsupported`.
+    pub driver: Driver,
+    /// Starts an emulator in this process, with its memory in the given file. All protocols share the file format.
     pub emulator: fn(EmulatorSettings, &Path) -> io::Result<Connector>,
+    /// Starts the same emulator for other processes to connect to, with or without a memory file.
+    pub standalone: Standalone,
 }
 
-/// Every fiscal protocol that is spoken.
+impl FiscalProtocol {
+    /// A protocol whose emulator is `S`.
+    const fn new<S: Speech>(name: &'static str, driver: Driver) -> FiscalProtocol
+    where
+        RegistrarHandle<S>: Emulated,
+    {
+        FiscalProtocol {
+            name,
+            driver,
+            emulator: |settings, memory| Ok(RegistrarHandle::<S>::with_memory(settings, memory)?.connector()),
+            standalone: |settings, memory| match memory {
+                Some(path) => Ok(Box::new(RegistrarHandle::<S>::with_memory(settings, path)?)),
+                None => Ok(Box::new(RegistrarHandle::<S>::new(settings))),
+            },
+        }
+    }
+}
+
+/// Every supported fiscal protocol.
 pub fn all() -> &'static [FiscalProtocol] {
-    &[
-        FiscalProtocol {
-            name: "shtrih",
-            driver: |connector, settings| Box::new(shtrih::Shtrih::new(connector).with_settings(settings)),
-            emulator: |settings, memory| Ok(EmulatorHandle::with_memory(settings, memory)?.connector()),
-        },
-        FiscalProtocol {
-            name: "atol",
-            driver: |connector, settings| Box::new(atol::Atol::new(connector).with_settings(settings)),
-            emulator: |settings, memory| Ok(AtolHandle::with_memory(settings, memory)?.connector()),
-        },
-    ]
+    const ALL: &[FiscalProtocol] = &[
+        FiscalProtocol::new::<shtrih::emulator::Shtrih>("shtrih", |connector, settings| {
+            Box::new(shtrih::Shtrih::new(connector).with_settings(settings))
+        }),
+        FiscalProtocol::new::<atol::emulator::Server>("atol", |connector, settings| {
+            Box::new(atol::Atol::new(connector).with_settings(settings))
+        }),
+    ];
+    ALL
 }
 
 pub type FiscalChoice = Chosen<FiscalProtocol>;

@@ -1,12 +1,14 @@
 //! The schema of every node's database, on SQLite and PostgreSQL: the list of migrations for each kind of node, and how
 //! a database is opened.
 //!
-//! One file per step, never changed after a release. Entities are one file per table in [`entity`].
+//! One file per step. Its SQL never changes after a release, nor does its file name, by which databases record it.
+//! Entities are one file per table in [`entity`].
 //! Must never: hold a trigger, a database's own sequence, or a rule of the shop.
 
 pub mod backup;
 pub mod copies;
 pub mod database;
+mod ddl;
 pub mod entity;
 pub mod lease;
 pub mod m20261125_backoffice;
@@ -62,8 +64,7 @@ impl MigratorTrait for CatalogueMigrator {
     }
 }
 
-/// The tables of a store server and of the head office: they know the same about the trade, one for itself, one for
-/// all.
+/// The tables of a store server and of the head office. They keep the same trade data, for one store or for all.
 #[derive(Debug)]
 pub struct ServerMigrator;
 

@@ -2,21 +2,17 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::execute;
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261126_till"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 const STEPS: [&str; 6] = [
     "ALTER TABLE receipt ADD COLUMN fiscal_device TEXT",
     "ALTER TABLE receipt ADD COLUMN fiscal_number BIGINT",
     "ALTER TABLE receipt ADD COLUMN copies BIGINT NOT NULL DEFAULT 0",
     "CREATE INDEX receipt_fiscal ON receipt (fiscal_number, fiscal_device)",
-    // `taken` is 1 from the moment another receipt goes on with it.
+    // `taken` becomes 1 when the receipt is recalled into another.
     "CREATE TABLE put_aside (
         uid TEXT NOT NULL PRIMARY KEY,
         taken BIGINT NOT NULL,
@@ -34,14 +30,6 @@ const STEPS: [&str; 6] = [
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        let connection = manager.get_connection();
-        let bytes = match manager.get_database_backend() {
-            sea_orm::DbBackend::Postgres => "BYTEA",
-            _ => "BLOB",
-        };
-        for step in STEPS {
-            connection.execute_unprepared(&step.replace("{BYTES}", bytes)).await?;
-        }
-        Ok(())
+        execute(manager, &STEPS).await
     }
 }

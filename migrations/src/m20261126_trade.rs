@@ -6,20 +6,16 @@ use sea_orm_migration::schema::{
     big_integer, big_integer_null, blob, blob_null, date, string, string_null, uuid, uuid_null,
 };
 
-#[derive(Debug)]
-pub struct Migration;
+use crate::ddl::{key, table};
 
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261126_trade"
-    }
-}
+#[derive(Debug, DeriveMigrationName)]
+pub struct Migration;
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
         for (table, column) in columns() {
-            // SQLite adds one column in one statement.
+            // SQLite can add only one column per statement.
             manager.alter_table(Table::alter().table(table).add_column(column).to_owned()).await?;
         }
         for table in [parked_receipt(), parked_recall(), mark(), mark_claim(), audit(), returned_fiscal()] {
@@ -28,7 +24,7 @@ impl MigrationTrait for Migration {
         for index in indexes() {
             manager.create_index(index).await?;
         }
-        // Few receipts are not sales, and reports on them must not search all that are.
+        // A partial index, so that reports on the few receipts that are not sales need not scan the sales.
         let unsold = "CREATE INDEX receipt_no_sale ON receipt (kind, business_day) WHERE kind <> 'sale'";
         manager.get_connection().execute_unprepared(unsold).await?;
         Ok(())
@@ -50,18 +46,6 @@ fn columns() -> Vec<(&'static str, ColumnDef)> {
         ("cash_movement", string("kind").default("loan").to_owned()),
         ("cash_movement", number("offset_s")),
     ]
-}
-
-fn table(name: &'static str) -> TableCreateStatement {
-    Table::create().table(name).to_owned()
-}
-
-fn key(columns: &[&'static str]) -> IndexCreateStatement {
-    let mut index = Index::create();
-    for column in columns {
-        index.col(*column);
-    }
-    index
 }
 
 fn parked_receipt() -> TableCreateStatement {

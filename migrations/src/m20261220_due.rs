@@ -1,15 +1,9 @@
-//! The index by which tiers find the few sums that are due: partitioning a database had dropped it.
+//! Recreates the index of customer totals that are due for a tier check, which partitioning had dropped.
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug)]
+#[derive(Debug, DeriveMigrationName)]
 pub struct Migration;
-
-impl MigrationName for Migration {
-    fn name(&self) -> &str {
-        "m20261220_due"
-    }
-}
 
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {

@@ -1,14 +1,12 @@
 //! What a node does with the documents it receives.
 
-use crate::document::{Origin, Received};
-use std::fmt;
-
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::future::BoxFuture;
 use migrations::entity::origin_head;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryOrder};
 
 use crate::chain::{Chain, Place};
+use crate::document::{Origin, Received};
 
 /// A node at the other end of a link.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -20,6 +18,8 @@ pub struct Peer {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[derive(strum::Display, strum::EnumString, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum PeerRole {
     Till,
     Store,
@@ -28,26 +28,16 @@ pub enum PeerRole {
 
 impl PeerRole {
     pub fn as_str(self) -> &'static str {
-        match self {
-            PeerRole::Till => "till",
-            PeerRole::Store => "store",
-            PeerRole::Hq => "hq",
-        }
+        self.into()
     }
 
     pub fn from_word(word: &str) -> Option<PeerRole> {
-        [PeerRole::Till, PeerRole::Store, PeerRole::Hq].into_iter().find(|role| role.as_str() == word)
-    }
-}
-
-impl fmt::Display for PeerRole {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.as_str())
+        word.parse().ok()
     }
 }
 
 impl Peer {
-    /// Whether this node may deliver documents of `origin`: a till its own, a store those of its tills.
+    /// Whether this node may deliver documents from `origin`: a till only its own, a store those of its tills.
     pub fn speaks_for(&self, origin: &Origin) -> bool {
         match self.role {
             PeerRole::Till => self
@@ -73,7 +63,7 @@ pub enum Outcome {
     Unsupported,
 }
 
-/// The effects of documents in this node's database.
+/// Applies documents to this node's database.
 pub trait Apply: Send + Sync + 'static {
     /// Apply a batch in the transaction that also moves the cursor: one outcome per document, in order. An error aborts
     /// the whole batch, which is then retried; a document that is parked or unsupported must have left nothing behind.

@@ -1,5 +1,5 @@
-//! Documents that are done with, kept for a while: what this node sent up and had acknowledged, and what it received. A
-//! database at the other end that is restored from an older copy recovers from here what it has lost.
+//! The archive of documents that this node sent and had acknowledged, or received. A peer that is restored from a
+//! backup recovers its lost documents from here.
 //!
 //! They are stored in compressed blocks, in the order of the link. Invariants:
 //! - LK-7 A document leaves the outbox in the transaction that archives it; a received document is archived in the
@@ -19,13 +19,13 @@ use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX, DOCUMENTS, ENVELOPE_
 use crate::frame::batch;
 use crate::packing;
 
-/// What this node sent up itself.
+/// The peer name under which this node's own sent documents are archived.
 pub(crate) const OWN: &str = "";
 /// The oldest backup that may be restored is four weeks old; the extra week is for noticing the loss.
 pub(crate) const KEPT_FOR: TimeDelta = TimeDelta::days(35);
-const LET_GO_EVERY: Duration = Duration::from_secs(3_600);
+const PRUNE_EVERY: Duration = Duration::from_secs(3_600);
 /// Twice what accumulates between two runs, so that a node that was switched off for a long time catches up.
-const LET_GO_AT_ONCE: TimeDelta = TimeDelta::hours(2);
+const PRUNE_AT_ONCE: TimeDelta = TimeDelta::hours(2);
 
 /// Archive `documents`, which must be consecutive, under `peer`.
 pub(crate) async fn keep<C: ConnectionTrait>(
@@ -52,8 +52,8 @@ pub(crate) async fn keep<C: ConnectionTrait>(
     Ok(())
 }
 
-/// What is kept of `peer` after `sequence`, in order: as many as fit a frame, and at least one if there are any. The
-/// first need not directly follow `sequence`: earlier ones may have been deleted.
+/// The archived documents of `peer` after `sequence`, in order: as many as fit a frame, and at least one if there are
+/// any. The first need not directly follow `sequence`: earlier ones may have been deleted.
 pub(crate) async fn after<C: ConnectionTrait>(db: &C, peer: &str, sequence: u64) -> Result<Vec<Numbered>, DbErr> {
     let mut found = Vec::new();
     let (mut from, mut bytes) = (sequence, 0);
@@ -90,19 +90,19 @@ pub(crate) enum Whose {
     Received,
 }
 
-/// Delete what has been kept long enough. Never ends. The first run is after an hour, so that a node that keeps
-/// restarting deletes nothing.
-pub(crate) async fn let_go_of_old(database: Database, whose: Whose) {
+/// Delete expired documents every hour, for ever. The first run is after an hour, so that a node in a restart loop
+/// deletes nothing.
+pub(crate) async fn prune_hourly(database: Database, whose: Whose) {
     loop {
-        tokio::time::sleep(LET_GO_EVERY).await;
-        if let Err(error) = let_go(&database, whose, Utc::now()).await {
+        tokio::time::sleep(PRUNE_EVERY).await;
+        if let Err(error) = prune(&database, whose, Utc::now()).await {
             tracing::warn!(%error, "old documents cannot be deleted");
         }
     }
 }
 
 /// A clock that is ahead must not empty the archive, so each run deletes only the oldest hours.
-async fn let_go(database: &Database, whose: Whose, now: DateTime<Utc>) -> Result<u64, DbErr> {
+async fn prune(database: &Database, whose: Whose, now: DateTime<Utc>) -> Result<u64, DbErr> {
     let theirs = match whose {
         Whose::Own => document_block::Column::Peer.eq(OWN),
         Whose::Received => document_block::Column::Peer.ne(OWN),
@@ -116,7 +116,7 @@ async fn let_go(database: &Database, whose: Whose, now: DateTime<Utc>) -> Result
         .await?;
     let Some(oldest_ms) = oldest.flatten() else { return Ok(0) };
     let old_ms = (now - KEPT_FOR).timestamp_millis();
-    let before_ms = old_ms.min(oldest_ms.saturating_add(LET_GO_AT_ONCE.num_milliseconds()));
+    let before_ms = old_ms.min(oldest_ms.saturating_add(PRUNE_AT_ONCE.num_milliseconds()));
     let old = document_block::Entity::delete_many().filter(theirs).filter(document_block::Column::KeptMs.lt(before_ms));
     Ok(old.exec(&database.writer).await?.rows_affected)
 }
@@ -185,7 +185,7 @@ mod tests {
             (at(400, 0), Whose::Received, 2),
             (at(400, 0), Whose::Own, 2),
         ] {
-            assert_eq!(let_go(&database, whose, now).await.unwrap(), expected, "{whose:?} at {now}");
+            assert_eq!(prune(&database, whose, now).await.unwrap(), expected, "{whose:?} at {now}");
         }
     }
 }

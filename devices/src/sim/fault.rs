@@ -1,18 +1,21 @@
-//! What can go wrong with a simulated device, in the same words for all of them.
+//! Faults that can be injected into simulated devices, with the same names for all of them.
 //!
 //! A fault lasts until another is set, unless its description says that it ends by itself. Each simulator lists the
-//! words that it understands, and a fault that a person has typed is read with that list: see [`Fault::of`].
+//! faults that it supports, and user input is checked against that list: see [`Fault::of`].
 
 use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-/// Nobody waits longer for a device; a longer delay would be a device that is off.
+use strum::{IntoEnumIterator, VariantNames};
+
+/// No driver waits longer; a longer delay would be the same as `offline`.
 const SLOW_MAX: Duration = Duration::from_secs(600);
 /// What a bank answers when it gives no better reason.
 const DECLINED_CODE: &str = "05";
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::EnumIter, strum::IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Fault {
     #[default]
     None,
@@ -22,13 +25,13 @@ pub enum Fault {
     PaperOut,
     /// Every answer is delayed by this much.
     Slow(Duration),
-    /// The same, and until then it does not even say that it is there, like some printers while they print.
+    /// Like `Slow`, but enquiries go unanswered too, as with some printers while they print.
     Deaf(Duration),
     /// A command is accepted and never answered. A payment terminal does not run it either, and the fault then ends.
     NoAnswer,
     /// The next command that changes something is done and its answer is lost; then the fault ends.
     NoAnswerAfterCommit,
-    /// Every nth question is lost, alternately before it is heard and after it is done.
+    /// Every nth exchange fails, losing the request and the answer in turn.
     Loses(u32),
     /// Every answer has a wrong checksum, or is not an answer at all where the protocol has no checksum.
     Garbage,
@@ -36,7 +39,7 @@ pub enum Fault {
     Refuse(u8),
     /// There is no room for one more record.
     MemoryFull,
-    /// More lies on the platform than it can carry.
+    /// The load exceeds the scale's capacity.
     Overload,
     /// The customer never comes: an operation waits until it is aborted.
     Hang,
@@ -49,25 +52,8 @@ pub struct NotFault {
     known: String,
 }
 
-/// Every fault by its word; the value of those that have one is read from the text.
-const WORDS: [(&str, Fault); 13] = [
-    ("none", Fault::None),
-    ("offline", Fault::Offline),
-    ("paper_out", Fault::PaperOut),
-    ("slow", Fault::Slow(Duration::ZERO)),
-    ("deaf", Fault::Deaf(Duration::ZERO)),
-    ("no_answer", Fault::NoAnswer),
-    ("no_answer_after_commit", Fault::NoAnswerAfterCommit),
-    ("loses", Fault::Loses(0)),
-    ("garbage", Fault::Garbage),
-    ("refuse", Fault::Refuse(0)),
-    ("memory_full", Fault::MemoryFull),
-    ("overload", Fault::Overload),
-    ("hang", Fault::Hang),
-];
-
 impl Fault {
-    /// Read a fault for a device that understands only these words; every device understands `none`.
+    /// Parse a fault for a device that supports only the `known` ones. `none` is always accepted.
     pub fn of(text: &str, known: &[&str]) -> Result<Fault, NotFault> {
         read(text).filter(|fault| *fault == Fault::None || known.contains(&fault.word())).ok_or_else(|| NotFault {
             text: text.to_owned(),
@@ -75,10 +61,9 @@ impl Fault {
         })
     }
 
-    /// Without the code or the time that belongs to it.
+    /// The fault's name, without its argument.
     pub fn word(self) -> &'static str {
-        let is_this = |fault: &Fault| std::mem::discriminant(fault) == std::mem::discriminant(&self);
-        WORDS.into_iter().find(|(_, fault)| is_this(fault)).map_or("none", |(word, _)| word)
+        self.into()
     }
 }
 
@@ -96,7 +81,7 @@ impl fmt::Display for Fault {
 impl FromStr for Fault {
     type Err = NotFault;
     fn from_str(text: &str) -> Result<Fault, NotFault> {
-        Fault::of(text, &WORDS.map(|(word, _)| word)[1..])
+        Fault::of(text, &Fault::VARIANTS[1..])
     }
 }
 
@@ -111,7 +96,7 @@ pub fn with_value(word: &str) -> &str {
     }
 }
 
-/// A word, or a word and its value with a space or a colon between them. Older words of scripts are still accepted.
+/// Parse a name and an optional argument, separated by a space or a colon. Older names are accepted for scripts.
 fn read(text: &str) -> Option<Fault> {
     let (word, value) = match text.trim().split_once([' ', ':']) {
         Some((word, value)) => (word, Some(value.trim())),
@@ -123,13 +108,13 @@ fn read(text: &str) -> Option<Fault> {
         ("declined", value) => ("refuse", value.or(Some(DECLINED_CODE))),
         known => known,
     };
-    let (_, fault) = WORDS.into_iter().find(|(known, _)| *known == word)?;
+    let fault = Fault::iter().find(|fault| fault.word() == word)?;
     Some(match (fault, value) {
         (Fault::Slow(_), time) => Fault::Slow(read_time(time?)?),
         (Fault::Deaf(_), time) => Fault::Deaf(read_time(time?)?),
-        // One would be offline.
+        // Losing every exchange would be `offline`.
         (Fault::Loses(_), count) => Fault::Loses(count?.parse().ok().filter(|count| *count > 1)?),
-        // 00 would be a yes.
+        // Code 00 means success.
         (Fault::Refuse(_), code) => Fault::Refuse(u8::from_str_radix(code?, 16).ok().filter(|code| *code != 0)?),
         (fault, None) => fault,
         (_, Some(_)) => return None,
@@ -160,7 +145,7 @@ mod tests {
             "refuse" => "refuse 3C".to_owned(),
             word => word.to_owned(),
         };
-        for text in WORDS.map(|(word, _)| values(word)) {
+        for text in Fault::iter().map(Fault::word).map(values) {
             assert_eq!(text.parse::<Fault>().expect("a fault").to_string(), text);
         }
         for (text, meant) in [

@@ -15,13 +15,13 @@ use super::errors;
 use crate::fiscal::FiscalError;
 use crate::port::{self, BytePort, Connector};
 
-/// Questions to an idle device before it counts as unreachable; each waits for [`Timing::enquiry`].
+/// Unanswered ENQs before the device counts as unreachable; each waits for [`Timing::enquiry`].
 const ENQUIRIES_MAX: u32 = 3;
 /// How many times a refused frame is sent; the protocol allows ten.
 const FRAMES_MAX: u32 = 10;
 /// How many times a garbled answer is requested again.
 const REPEATS_MAX: u32 = 10;
-/// Two frames of the longest kind fit, so one read takes whatever a device has to say.
+/// Room for two frames of the maximum length, so that one read is enough.
 const READ_BYTES: usize = 1024;
 /// Between two checks whether printing has ended; the vendor's drivers check just as often.
 const PRINTING_POLL: Duration = Duration::from_millis(10);
@@ -31,12 +31,12 @@ const PRINTING_POLL: Duration = Duration::from_millis(10);
 pub struct Timing {
     /// For the answer to one control byte.
     pub enquiry: Duration,
-    /// Silence after which we ask for an expected answer, to find out early that it is lost.
+    /// How long to wait for an answer before sending ENQ, to detect a lost answer early.
     pub look: Duration,
-    /// Silence inside a frame that ends it, and silence that proves the line quiet.
+    /// The inter-byte timeout: this much silence aborts a frame, or shows that the line is quiet.
     pub byte: Duration,
-    /// Silence allowed to a device that has accepted a command, unless the command allows less: some say nothing while
-    /// they print.
+    /// How long a device may be silent after accepting a command, unless the command's timeout is shorter. Some do not
+    /// respond while they print.
     pub working: Duration,
 }
 
@@ -62,16 +62,7 @@ pub(super) struct Link {
     answer: Vec<u8>,
 }
 
-/// What came, or why nothing did.
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Heard {
-    Item(Item),
-    Silence,
-    /// The port is gone.
-    Lost,
-}
-
-/// What an idle device or one with an answer says.
+/// The device's reply to ENQ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Presence {
     Idle,
@@ -96,11 +87,11 @@ enum Read {
     Nothing,
 }
 
-/// What became of a command after a disturbance.
+/// The outcome of a command after a line error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Recovered {
     Answer,
-    /// The device holds nothing and has said so twice.
+    /// The device has reported twice that it has no pending answer.
     Idle,
     Nothing,
 }
@@ -156,7 +147,7 @@ impl Link {
         })
     }
 
-    /// One command to one answer in `self.answer`.
+    /// Send one command and leave its answer in `self.answer`.
     async fn exchange(&mut self, command: &'static Command, body: &[u8]) -> Result<(), FiscalError> {
         if body.len() > codec::BODY_MAX {
             return Err(FiscalError::Protocol { what: format!("\"{}\" is longer than a frame", command.name) });
@@ -179,7 +170,7 @@ impl Link {
                     _ => return Err(FiscalError::NoAnswer { command: command.name }),
                 },
             }
-            tracing::warn!(command = command.name, "the fiscal device is asked again");
+            tracing::warn!(command = command.name, "resending a command to the fiscal device");
         }
         if command.repeatable {
             Err(FiscalError::NoAnswer { command: command.name })
@@ -189,12 +180,12 @@ impl Link {
     }
 
     async fn send_frame(&mut self, command: &'static Command) -> Sent {
-        if !self.write_frame().await {
+        if !port::send_or_close(&mut self.port, &self.frame, self.timing.enquiry).await {
             return Sent::Unclear;
         }
         match self.hear(self.timing.enquiry).await {
-            Heard::Item(Item::Nak) => return Sent::Refused,
-            Heard::Item(Item::Ack) => {}
+            Some(Item::Nak) => return Sent::Refused,
+            Some(Item::Ack) => {}
             _ => return Sent::Unclear,
         }
         match self.read_frame(self.timing.look).await {
@@ -204,8 +195,8 @@ impl Link {
         }
     }
 
-    /// After a disturbance: take the answer that the device holds for us, if it holds one. A device that has accepted
-    /// the command may be silent while it works.
+    /// After a line error, fetch the device's pending answer, if any. A device that has accepted the command may be
+    /// silent while it works.
     async fn recover(&mut self, command: &'static Command, is_taken: bool) -> Recovered {
         let now = Instant::now();
         let (deadline, working) = (now + command.timeout, now + command.timeout.min(self.timing.working));
@@ -227,7 +218,7 @@ impl Link {
                         Read::Nothing => return Recovered::Nothing,
                     }
                 }
-                // The question itself may have been garbled, so one "idle" proves nothing.
+                // The ENQ itself may have been garbled, so one "idle" proves nothing.
                 Presence::Idle if idle == 1 => return Recovered::Idle,
                 Presence::Idle => idle += 1,
                 Presence::Unclear => silent += 1,
@@ -267,36 +258,36 @@ impl Link {
             return Presence::Unclear;
         }
         match self.hear(self.timing.enquiry).await {
-            Heard::Item(Item::Nak) => Presence::Idle,
-            Heard::Item(Item::Ack) => Presence::HasAnswer,
+            Some(Item::Nak) => Presence::Idle,
+            Some(Item::Ack) => Presence::HasAnswer,
             _ => Presence::Unclear,
         }
     }
 
-    /// The next frame into `self.answer`, acknowledged if it is good and refused if it is not.
+    /// Read the next frame into `self.answer`, and reply with ACK or NAK.
     async fn read_frame(&mut self, patience: Duration) -> Read {
         match self.hear(patience).await {
-            Heard::Item(Item::Frame(answer)) => {
+            Some(Item::Frame(answer)) => {
                 self.answer = answer;
                 // If this is lost, the device offers the frame again, and it is discarded before the next command.
                 self.write(&[codec::ACK]).await;
                 Read::Good
             }
-            Heard::Item(_) => {
+            Some(_) => {
                 self.wait_quiet().await;
                 self.write(&[codec::NAK]).await;
                 Read::Garbled
             }
-            Heard::Silence | Heard::Lost => Read::Nothing,
+            None => Read::Nothing,
         }
     }
 
-    /// The next item. Silence inside a frame makes the frame bad.
-    async fn hear(&mut self, patience: Duration) -> Heard {
+    /// The next item; `None` on a timeout or a lost port. A timeout inside a frame gives a bad frame.
+    async fn hear(&mut self, patience: Duration) -> Option<Item> {
         if let Some(item) = self.decoder.next_item() {
-            return Heard::Item(item);
+            return Some(item);
         }
-        let Some(port) = &mut self.port else { return Heard::Lost };
+        let port = self.port.as_mut()?;
         let mut deadline = Instant::now() + patience;
         let mut bytes = [0; READ_BYTES];
         loop {
@@ -304,7 +295,7 @@ impl Link {
                 Ok(Ok(count)) if count > 0 => {
                     self.decoder.feed(&bytes[..count]);
                     if let Some(item) = self.decoder.next_item() {
-                        return Heard::Item(item);
+                        return Some(item);
                     }
                     if self.decoder.is_mid_frame() {
                         deadline = Instant::now() + self.timing.byte;
@@ -312,13 +303,13 @@ impl Link {
                 }
                 Ok(_) => {
                     self.port = None;
-                    return Heard::Lost;
+                    return None;
                 }
                 Err(_) if self.decoder.is_mid_frame() => {
                     self.decoder.clear();
-                    return Heard::Item(Item::BadFrame);
+                    return Some(Item::BadFrame);
                 }
-                Err(_) => return Heard::Silence,
+                Err(_) => return None,
             }
         }
     }
@@ -327,31 +318,18 @@ impl Link {
     async fn wait_quiet(&mut self) {
         self.decoder.clear();
         let limit = Instant::now() + self.timing.enquiry;
-        while Instant::now() < limit && matches!(self.hear(self.timing.byte).await, Heard::Item(_)) {}
+        while Instant::now() < limit && self.hear(self.timing.byte).await.is_some() {}
         self.decoder.clear();
     }
 
-    /// Discard what has come since the last answer, without waiting. False if the port is found to be gone.
+    /// Discard pending input without waiting. False if the port turns out to be closed.
     fn forget_heard(&mut self) -> bool {
         self.decoder.clear();
         port::forget_heard(&mut self.port)
     }
 
-    async fn write_frame(&mut self) -> bool {
-        let frame = std::mem::take(&mut self.frame);
-        let written = self.write(&frame).await;
-        self.frame = frame;
-        written
-    }
-
     async fn write(&mut self, bytes: &[u8]) -> bool {
-        let Some(port) = &mut self.port else { return false };
-        let deadline = Instant::now() + self.timing.enquiry;
-        let written = matches!(timeout_at(deadline, port::send(port, bytes)).await, Ok(Ok(())));
-        if !written {
-            self.port = None;
-        }
-        written
+        port::send_or_close(&mut self.port, bytes, self.timing.enquiry).await
     }
 
     async fn connect(&mut self) -> Result<(), FiscalError> {

@@ -8,10 +8,10 @@
 use domain::money::Money;
 use serde_json::{Value, json};
 
-use super::register::CashRegister;
-pub use super::register::EmulatorSettings;
-use super::register::handle::{RegistrarHandle, Speech};
-pub use super::register::memory::{Operation, StoredDocument, StoredKind, StoredLine};
+use crate::sim::register::CashRegister;
+pub use crate::sim::register::EmulatorSettings;
+use crate::sim::register::handle::{RegistrarHandle, Speech};
+pub use crate::sim::register::memory::{Operation, StoredDocument, StoredKind, StoredLine};
 use line::Line;
 use registrar::{Registrar, Roll};
 
@@ -53,7 +53,7 @@ impl Speech for Shtrih {
                 let number = u8::from_str_radix(rest, 16).map_err(no_number);
                 number.map(|number| json!(self.registrar.counter(number)))
             }
-            // While the next document is printed.
+            // The paper runs out during the next document.
             "run_out" => {
                 self.registrar.roll = Roll::Ends;
                 Ok(Value::Null)
