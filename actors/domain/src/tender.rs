@@ -1,13 +1,15 @@
 //! Ways to pay: the only list, for receipts, documents, fiscal devices and texts.
 
-use std::fmt;
-
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 use crate::claims::ClaimKind;
+use crate::word::word_of;
 
 /// Named as in the till script. The names are stored and sent: never rename them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display, VariantArray)]
+#[display("{}", self.traits().noun)]
 #[serde(rename_all = "snake_case")]
 pub enum TenderKind {
     Cash,
@@ -21,40 +23,71 @@ pub enum TenderKind {
     Prepaid,
 }
 
-impl TenderKind {
-    /// A bank approves it through a terminal.
-    pub fn is_electronic(self) -> bool {
-        matches!(self, TenderKind::Card | TenderKind::Qr)
-    }
-
-    /// The kind of customer account that it takes from.
-    pub fn wallet(self) -> Option<Wallet> {
-        match self {
-            TenderKind::Gift => Some(Wallet::Gift),
-            TenderKind::Prepaid => Some(Wallet::Prepaid),
-            TenderKind::Credit => Some(Wallet::Credit),
-            TenderKind::Points => Some(Wallet::Points),
-            TenderKind::Cash | TenderKind::Card | TenderKind::Qr => None,
-        }
-    }
+/// The payment terminals that a till may have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Terminal {
+    Card,
+    Qr,
 }
 
-impl fmt::Display for TenderKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(match self {
-            TenderKind::Cash => "cash",
-            TenderKind::Card => "cards",
-            TenderKind::Gift => "gift cards",
-            TenderKind::Credit => "credit",
-            TenderKind::Points => "points",
-            TenderKind::Qr => "QR payments",
-            TenderKind::Prepaid => "prepaid money",
-        })
+/// The forms of payment that a fiscal document distinguishes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FiscalForm {
+    Cash,
+    Electronic,
+    Prepaid,
+    Credit,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct TenderTraits {
+    /// Its name in an English sentence: "this till does not take gift cards".
+    noun: &'static str,
+    pub fiscal: FiscalForm,
+    /// The terminal through which a bank approves it.
+    pub terminal: Option<Terminal>,
+    wallet: Option<Wallet>,
+}
+
+impl TenderKind {
+    pub const ALL: &[TenderKind] = TenderKind::VARIANTS;
+
+    pub fn traits(self) -> TenderTraits {
+        let (noun, fiscal, terminal, wallet) = match self {
+            TenderKind::Cash => ("cash", FiscalForm::Cash, None, None),
+            TenderKind::Card => ("cards", FiscalForm::Electronic, Some(Terminal::Card), None),
+            TenderKind::Gift => ("gift cards", FiscalForm::Prepaid, None, Some(Wallet::Gift)),
+            TenderKind::Credit => ("credit", FiscalForm::Credit, None, Some(Wallet::Credit)),
+            TenderKind::Points => ("points", FiscalForm::Prepaid, None, Some(Wallet::Points)),
+            TenderKind::Qr => ("QR payments", FiscalForm::Electronic, Some(Terminal::Qr), None),
+            TenderKind::Prepaid => ("prepaid money", FiscalForm::Prepaid, None, Some(Wallet::Prepaid)),
+        };
+        TenderTraits { noun, fiscal, terminal, wallet }
+    }
+
+    /// Its name in documents, scripts and the keys of texts.
+    pub fn name(self) -> &'static str {
+        word_of(&self)
+    }
+
+    pub fn is_electronic(self) -> bool {
+        self.traits().terminal.is_some()
+    }
+
+    /// Whether a till without the terminal refuses it. For a card payment the cashier vouches instead.
+    pub fn needs_terminal(self) -> bool {
+        self.traits().terminal == Some(Terminal::Qr)
+    }
+
+    /// The kind of customer account that it draws on.
+    pub fn wallet(self) -> Option<Wallet> {
+        self.traits().wallet
     }
 }
 
 /// Which of a customer's accounts pays. The asset says in which currency or programme.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display)]
+#[display("{}", self.claim().name())]
 #[serde(rename_all = "snake_case")]
 pub enum Wallet {
     Points,
@@ -68,13 +101,7 @@ pub enum Wallet {
 
 impl Wallet {
     pub fn tender(self) -> Option<TenderKind> {
-        match self {
-            Wallet::Points => Some(TenderKind::Points),
-            Wallet::Gift => Some(TenderKind::Gift),
-            Wallet::Prepaid => Some(TenderKind::Prepaid),
-            Wallet::Credit => Some(TenderKind::Credit),
-            Wallet::Stamps => None,
-        }
+        TenderKind::ALL.iter().copied().find(|kind| kind.wallet() == Some(self))
     }
 
     pub fn claim(self) -> ClaimKind {
@@ -84,11 +111,5 @@ impl Wallet {
             Wallet::Prepaid => ClaimKind::Prepaid,
             Wallet::Credit => ClaimKind::Credit,
         }
-    }
-}
-
-impl fmt::Display for Wallet {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.claim().name())
     }
 }

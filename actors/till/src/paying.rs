@@ -68,7 +68,7 @@ impl Till {
             };
             return self.ask_terminal(kind, amount, for_what).await;
         }
-        if kind == TenderKind::Qr && !has_terminal {
+        if kind.needs_terminal() && !has_terminal {
             return Err(refused(Refusal::NoTerminal));
         }
         let records = books.decide(&input)?;

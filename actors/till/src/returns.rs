@@ -86,7 +86,7 @@ impl Till {
         if electronic && has_terminal {
             return self.ask_terminal(kind, amount, AskedFor::Refund { of: payment_of(&found.receipt, kind) }).await;
         }
-        if kind == TenderKind::Qr && !has_terminal {
+        if kind.needs_terminal() && !has_terminal {
             return Err(refused(Refusal::NoTerminal));
         }
         self.give_back_as(to_account.unwrap_or(tender)).await

@@ -102,7 +102,7 @@ const fn in_menu(
 
 use On::{Both, Payment, Sale};
 
-pub const ALL: [Known; 41] = [
+pub const ALL: &[Known] = &[
     known(Act::Total, "total", Sale, &["+", "F12"], &["TL", "ИТ"], "key-total"),
     known(Act::Void, "void", Sale, &["-", "Del"], &["VD", "СТ"], "key-void"),
     known(Act::Quantity, "quantity", Sale, &["*"], &["KOL", "X", "Х"], "key-quantity"),
@@ -148,6 +148,15 @@ pub const ALL: [Known; 41] = [
 
 pub fn of(act: Act) -> &'static Known {
     ALL.iter().find(|known| known.act == act).expect("every action is in the list")
+}
+
+/// The tenders offered for a refund: those that have a built-in payment key, on the same keys.
+pub fn refunds() -> impl Iterator<Item = (TenderKind, &'static Known)> {
+    ALL.iter().filter(|known| !known.keys.is_empty()).filter_map(|known| match known.act {
+        Act::Pay(tender) => Some((tender, known)),
+        Act::Burn => Some((TenderKind::Points, known)),
+        _ => None,
+    })
 }
 
 pub fn by_name(name: &str) -> Option<Act> {

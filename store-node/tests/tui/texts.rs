@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 use chrono::TimeDelta;
 use devices::terminal::TerminalError;
 use domain::refusal::Refusal;
+use domain::tender::TenderKind;
+use store_node::tui::actions::{self, Act};
 use store_node::tui::texts::{Language, Texts};
 
 use super::fixture::{money, quantity};
@@ -43,7 +45,7 @@ fn every_text_is_said_somewhere_and_nothing_is_said_without_a_text() {
     let code: String = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
     let known = keys("en");
     // Keys that are made of a code at run time.
-    let made = ["refusal-", "reason-", "restored-", "right-"];
+    let made = ["refusal-", "reason-", "restored-", "right-", "tender-"];
     for key in known.iter().filter(|key| made.iter().all(|made| !key.starts_with(made))) {
         assert!(code.contains(&format!("\"{key}\"")), "nothing says {key}");
     }
@@ -86,6 +88,19 @@ fn every_refusal_of_the_rules_has_its_text() {
     for code in codes {
         let key = format!("refusal-{}", code.replace('_', "-"));
         assert!(known.contains(&key), "{key} has no text");
+    }
+}
+
+#[test]
+fn every_tender_has_an_action_and_its_texts_in_every_language() {
+    for language in ["en", "ru", "uk"] {
+        let known = keys(language);
+        for &tender in TenderKind::ALL {
+            let action = actions::of(if tender == TenderKind::Points { Act::Burn } else { Act::Pay(tender) });
+            for key in [format!("tender-{}", tender.name().replace('_', "-")), action.text.to_owned()] {
+                assert!(known.contains(&key), "{key} has no text in {language}");
+            }
+        }
     }
 }
 

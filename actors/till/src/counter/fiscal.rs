@@ -7,7 +7,7 @@ use devices::fiscal::{
 use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
 use domain::receipt::{Baseline, Line, Receipt, ReceiptKind, Sign};
-use domain::tender::TenderKind;
+use domain::tender::FiscalForm;
 
 use crate::desk::{Begun, Operation};
 
@@ -47,11 +47,11 @@ pub(crate) fn document(receipt: &Receipt, operator: &str) -> Option<FiscalReceip
     }
     let mut payments = FiscalPayments::default();
     for tender in receipt.tenders() {
-        match tender.kind {
-            TenderKind::Cash => payments.cash += tender.amount,
-            TenderKind::Card | TenderKind::Qr => payments.electronic += tender.amount,
-            TenderKind::Gift | TenderKind::Points | TenderKind::Prepaid => payments.prepaid += tender.amount,
-            TenderKind::Credit => payments.credit += tender.amount,
+        match tender.kind.traits().fiscal {
+            FiscalForm::Cash => payments.cash += tender.amount,
+            FiscalForm::Electronic => payments.electronic += tender.amount,
+            FiscalForm::Prepaid => payments.prepaid += tender.amount,
+            FiscalForm::Credit => payments.credit += tender.amount,
         }
     }
     let kind = kind(receipt.opening().kind);

@@ -6,7 +6,7 @@ use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
 use domain::receipt::{Asked, AskedFor, Input, Proof, Receipt, Tender};
 use domain::refusal::Refusal;
-use domain::tender::TenderKind;
+use domain::tender::{TenderKind, Terminal};
 use messages::v1::till::{TillError, TillReply};
 
 use super::Devices;
@@ -27,10 +27,9 @@ pub(crate) enum Said {
 
 impl Devices {
     fn terminal(&mut self, kind: TenderKind) -> Option<&mut Box<dyn PaymentTerminal>> {
-        match kind {
-            TenderKind::Card => self.card_terminal.as_mut(),
-            TenderKind::Qr => self.qr_terminal.as_mut(),
-            _ => None,
+        match kind.traits().terminal? {
+            Terminal::Card => self.card_terminal.as_mut(),
+            Terminal::Qr => self.qr_terminal.as_mut(),
         }
     }
 

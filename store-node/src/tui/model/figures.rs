@@ -109,7 +109,7 @@ fn to_pay(view: &TillView, texts: &Texts) -> Figure {
 /// What was taken and is being typed, and what would go back.
 fn paying(screen: &Screen, view: &TillView, texts: &Texts) -> (Figure, Figure) {
     let typed = screen.entry.amount().filter(|_| !screen.entry.is_empty());
-    let mut taken = view.tenders.iter().map(|taken| pair(texts, tender_key(taken.tender), taken.amount));
+    let mut taken = view.tenders.iter().map(|taken| pair(texts, &tender_key(taken.tender), taken.amount));
     let given = Figure {
         label: texts.say("given"),
         first: taken.next().unwrap_or_default(),
@@ -126,16 +126,8 @@ fn paying(screen: &Screen, view: &TillView, texts: &Texts) -> (Figure, Figure) {
     (given, change)
 }
 
-pub(super) fn tender_key(tender: TenderKind) -> &'static str {
-    match tender {
-        TenderKind::Cash => "tender-cash",
-        TenderKind::Card => "tender-card",
-        TenderKind::Gift => "tender-gift",
-        TenderKind::Credit => "tender-credit",
-        TenderKind::Points => "tender-points",
-        TenderKind::Qr => "tender-qr",
-        TenderKind::Prepaid => "tender-prepaid",
-    }
+pub(super) fn tender_key(tender: TenderKind) -> String {
+    format!("tender-{}", tender.name().replace('_', "-"))
 }
 
 /// Who the customer is, and the points there are. None: the store has not said.

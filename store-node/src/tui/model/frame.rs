@@ -8,6 +8,7 @@ use messages::v1::receipt::ReceiptLine;
 use messages::v1::view::{Light, TillMode, TillView};
 
 use super::{LightModel, Message, MessageKind, Prompt, Row, Table, keys_of};
+use crate::tui::actions;
 use crate::tui::screen::{Notice, Page, Screen, Stage};
 use crate::tui::texts::Texts;
 
@@ -161,7 +162,8 @@ pub(super) fn keys(screen: &Screen, view: &TillView, stage: Stage, texts: &Texts
         _ if screen.help.is_some() => &[("Esc", "key-close")],
         (_, Stage::Asking) if screen.asks_yes_or_no() => &[("+", "key-yes"), ("Esc", "key-no"), ("F1", "key-help")],
         (Page::Back(back), Stage::Back) if back.paying => {
-            &[("+", "key-cash"), ("F2", "key-card"), ("F3", "key-qr"), ("Esc", "key-back")]
+            let first = actions::refunds().take(3).map(|(_, known)| (known.keys[0], known.text));
+            &first.chain([("Esc", "key-back")]).collect::<Vec<_>>()
         }
         _ => &[],
     };

@@ -9,6 +9,7 @@ use messages::v1::till::{ReturnLine, TillCommand};
 use super::list::moved;
 use super::{Action, Page, Screen};
 use crate::tui::entry::{self, Entry};
+use crate::tui::{actions, keys};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Back {
@@ -54,19 +55,13 @@ impl Screen {
     pub(super) fn key_on_back(&mut self, key: KeyEvent) -> Option<Action> {
         let Page::Back(back) = &mut self.page else { return None };
         if back.paying {
-            let tender = match key.code {
-                KeyCode::Char('+') | KeyCode::F(12) => TenderKind::Cash,
-                KeyCode::F(2) => TenderKind::Card,
-                KeyCode::F(3) => TenderKind::Qr,
-                KeyCode::F(4) => TenderKind::Points,
-                KeyCode::F(5) => TenderKind::Gift,
-                KeyCode::F(6) => TenderKind::Credit,
-                KeyCode::Esc | KeyCode::F(7) => {
-                    back.paying = false;
-                    return None;
-                }
-                _ => return Some(Action::Bell),
-            };
+            if matches!(key.code, KeyCode::Esc | KeyCode::F(7)) {
+                back.paying = false;
+                return None;
+            }
+            let name = keys::name_of(&key.code.into());
+            let chosen = actions::refunds().find(|(_, known)| known.keys.contains(&name.as_str()));
+            let Some((tender, _)) = chosen else { return Some(Action::Bell) };
             let command = back.command(tender);
             return self.send_by_hand(command);
         }

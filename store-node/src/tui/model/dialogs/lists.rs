@@ -1,9 +1,9 @@
 //! Boxes from which something is chosen: receipts, lines, goods.
 
-use domain::tender::TenderKind;
 use messages::v1::view::TillView;
 
 use super::{Dialog, DialogRow, NARROW, WIDE, line_name, said};
+use crate::tui::actions;
 use crate::tui::model::figures::tender_key;
 use crate::tui::screen::{Back, Choices, List, Screen, Search};
 use crate::tui::texts::Texts;
@@ -34,7 +34,7 @@ pub(super) fn list(list: &List, view: &TillView, texts: &Texts) -> Dialog {
             let rows = receipts.iter().enumerate().map(|(index, receipt)| {
                 let number = format!("{:08}", receipt.sequence);
                 let tenders: Vec<String> =
-                    receipt.tenders.iter().map(|paid| texts.say(tender_key(paid.tender))).collect();
+                    receipt.tenders.iter().map(|paid| texts.say(&tender_key(paid.tender))).collect();
                 let left = format!("{}  {number}  {}", receipt.at.format("%d.%m %H:%M"), tenders.join(", "));
                 let total =
                     if receipt.kind == domain::receipt::ReceiptKind::Return { -receipt.total } else { receipt.total };
@@ -55,22 +55,14 @@ pub(super) fn back(back: &Back, texts: &Texts) -> Dialog {
     let sale = &back.found.receipt;
     let title = texts.say_with("back-title", [("n", format!("{:08}", sale.sequence).into())]);
     if back.paying {
-        const TENDERS: [(&str, TenderKind); 6] = [
-            ("+", TenderKind::Cash),
-            ("F2", TenderKind::Card),
-            ("F3", TenderKind::Qr),
-            ("F4", TenderKind::Points),
-            ("F5", TenderKind::Gift),
-            ("F6", TenderKind::Credit),
-        ];
         let paid = sale.tenders.iter().map(|paid| {
             let right = texts.money(paid.amount);
-            DialogRow::Sum { left: texts.say(tender_key(paid.tender)), right }
+            DialogRow::Sum { left: texts.say(&tender_key(paid.tender)), right }
         });
         let mut rows = vec![DialogRow::Text(texts.say("back-paid"))];
         rows.extend(paid);
         rows.extend([DialogRow::Blank, DialogRow::Text(texts.say("back-how"))]);
-        let ways = TENDERS.map(|(key, tender)| (key.to_owned(), texts.say(tender_key(tender))));
+        let ways = actions::refunds().map(|(tender, known)| (known.keys[0].to_owned(), texts.say(&tender_key(tender))));
         rows.extend(ways.map(|(left, right)| DialogRow::Pair { left, right }));
         return said(title, rows, texts.say("foot-back-pay"));
     }

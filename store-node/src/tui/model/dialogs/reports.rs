@@ -87,7 +87,7 @@ fn receipt_rows(receipt: &Receipt, texts: &Texts) -> Vec<DialogRow> {
         rows.push(sum(texts, "discount", -receipt.discount));
     }
     rows.push(sum(texts, if back { "total-return" } else { "total" }, receipt.total));
-    rows.extend(receipt.tenders.iter().map(|paid| sum(texts, tender_key(paid.tender), paid.amount)));
+    rows.extend(receipt.tenders.iter().map(|paid| sum(texts, &tender_key(paid.tender), paid.amount)));
     if !receipt.change.is_zero() {
         rows.push(sum(texts, "change", receipt.change));
     }
@@ -109,7 +109,7 @@ fn totals_rows(totals: &ShiftTotals, texts: &Texts) -> Vec<DialogRow> {
         counted("report-cancelled", totals.cancelled_count, totals.cancelled),
         DialogRow::Blank,
     ];
-    rows.extend(totals.tenders.iter().map(|total| sum(texts, tender_key(total.tender), total.sales - total.returns)));
+    rows.extend(totals.tenders.iter().map(|total| sum(texts, &tender_key(total.tender), total.sales - total.returns)));
     rows.extend([
         DialogRow::Blank,
         sum(texts, "report-float", totals.float),

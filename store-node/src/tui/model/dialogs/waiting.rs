@@ -42,7 +42,7 @@ pub(super) fn terminal(
 ) -> Dialog {
     let work = view.terminal.as_ref();
     let mut rows: Vec<DialogRow> = Vec::new();
-    rows.extend(work.map(|work| sum(texts, tender_key(work.tender), work.amount)));
+    rows.extend(work.map(|work| sum(texts, &tender_key(work.tender), work.amount)));
     if lost {
         rows.push(DialogRow::Text(texts.say("terminal-lost")));
         rows.extend(reason(screen, view, texts));
