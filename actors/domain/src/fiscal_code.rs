@@ -1,15 +1,16 @@
 //! What the QR code of a fiscal receipt says: "t=20260115T1405&s=314.10&fn=9999078900004312&i=12&fp=1234567890&n=1".
 
-use std::fmt;
 use std::str::FromStr;
 
 use chrono::NaiveDate;
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
 
 use crate::money::Money;
 
 /// Identifies the document of a sale everywhere.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, Display)]
+#[display("s={total}&fn={device}&i={number}&fp={sign}")]
 pub struct FiscalCode {
     /// Number of the fiscal storage.
     pub device: String,
@@ -49,12 +50,6 @@ impl FromStr for FiscalCode {
             total: field("s")?.parse().map_err(|_| NotFiscalCode { missing: "s" })?,
             day: field("t").ok().and_then(|at| NaiveDate::parse_from_str(at.get(..8)?, "%Y%m%d").ok()),
         })
-    }
-}
-
-impl fmt::Display for FiscalCode {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "s={}&fn={}&i={}&fp={}", self.total, self.device, self.number, self.sign)
     }
 }
 

@@ -1,13 +1,14 @@
 //! Hours of a day, as shop laws give them: "22:00-08:00".
 
-use std::fmt;
 use std::str::FromStr;
 
 use chrono::{NaiveTime, Timelike};
+use derive_more::Display;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// `until` is exclusive; the hours run past midnight when `until` is not later than `from`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Display)]
+#[display("{:02}:{:02}-{:02}:{:02}", from_minute / 60, from_minute % 60, until_minute / 60, until_minute % 60)]
 pub struct Hours {
     from_minute: u16,
     until_minute: u16,
@@ -27,13 +28,6 @@ impl Hours {
         } else {
             minute >= self.from_minute || minute < self.until_minute
         }
-    }
-}
-
-impl fmt::Display for Hours {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (from, until) = (self.from_minute, self.until_minute);
-        write!(f, "{:02}:{:02}-{:02}:{:02}", from / 60, from % 60, until / 60, until % 60)
     }
 }
 

@@ -12,6 +12,7 @@ pub mod allocation;
 pub mod barcode;
 pub mod claims;
 pub mod fiscal_code;
+mod fixed_point;
 pub mod hours;
 pub mod ids;
 pub mod item;

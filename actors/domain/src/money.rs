@@ -1,14 +1,12 @@
 //! Money: whole minor units (kopecks, cents) of the one currency a chain trades in.
 
 use std::fmt;
-use std::iter::Sum;
-use std::ops::{Add, AddAssign, Neg, Sub, SubAssign};
-use std::str::FromStr;
+use std::ops::{AddAssign, SubAssign};
 
 use rust_decimal::Decimal;
 use rust_decimal::prelude::ToPrimitive;
-use serde::de::{self, Visitor};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::fixed_point::fixed_point;
 
 /// An amount in minor units. Written and read in major units with two decimals ("232.30").
 ///
@@ -24,6 +22,8 @@ pub const MONEY_SCALE: u32 = 2;
 pub struct NotMoney {
     text: String,
 }
+
+fixed_point!(Money, NotMoney, "an amount of money", "232.30");
 
 impl Money {
     pub const ZERO: Money = Money(0);
@@ -63,27 +63,6 @@ impl Money {
     }
 }
 
-impl Add for Money {
-    type Output = Money;
-    fn add(self, other: Money) -> Money {
-        Money(self.0.checked_add(other.0).expect("an amount of money overflows"))
-    }
-}
-
-impl Sub for Money {
-    type Output = Money;
-    fn sub(self, other: Money) -> Money {
-        Money(self.0.checked_sub(other.0).expect("an amount of money overflows"))
-    }
-}
-
-impl Neg for Money {
-    type Output = Money;
-    fn neg(self) -> Money {
-        Money(self.0.checked_neg().expect("an amount of money overflows"))
-    }
-}
-
 impl AddAssign for Money {
     fn add_assign(&mut self, other: Money) {
         *self = *self + other;
@@ -96,52 +75,11 @@ impl SubAssign for Money {
     }
 }
 
-impl Sum for Money {
-    fn sum<I: Iterator<Item = Money>>(amounts: I) -> Money {
-        amounts.fold(Money::ZERO, Add::add)
-    }
-}
-
 impl fmt::Display for Money {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = if self.0 < 0 { "-" } else { "" };
         let minor = self.0.unsigned_abs();
         f.pad(&format!("{sign}{}.{:02}", minor / 100, minor % 100))
-    }
-}
-
-impl FromStr for Money {
-    type Err = NotMoney;
-    fn from_str(text: &str) -> Result<Money, NotMoney> {
-        let refuse = || NotMoney { text: text.to_owned() };
-        let decimal = Decimal::from_str_exact(text.trim()).map_err(|_| refuse())?;
-        Money::from_decimal_exact(decimal).ok_or_else(refuse)
-    }
-}
-
-impl Serialize for Money {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        if serializer.is_human_readable() { serializer.collect_str(self) } else { serializer.serialize_i64(self.0) }
-    }
-}
-
-impl<'de> Deserialize<'de> for Money {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Money, D::Error> {
-        struct Text;
-        impl Visitor<'_> for Text {
-            type Value = Money;
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("an amount of money as a decimal string, such as \"232.30\"")
-            }
-            fn visit_str<E: de::Error>(self, text: &str) -> Result<Money, E> {
-                text.parse().map_err(E::custom)
-            }
-        }
-        if deserializer.is_human_readable() {
-            deserializer.deserialize_str(Text)
-        } else {
-            i64::deserialize(deserializer).map(Money)
-        }
     }
 }
 

@@ -1,14 +1,11 @@
 //! Quantity: whole thousandths of the selling unit (a gram of a kilogram, a thousandth of a piece).
 
-use std::fmt;
-use std::iter::Sum;
-use std::ops::{Add, Neg, Sub};
-use std::str::FromStr;
-
+use derive_more::Display;
 use rust_decimal::Decimal;
 use rust_decimal::prelude::ToPrimitive;
-use serde::de::{self, Visitor};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
+
+use crate::fixed_point::fixed_point;
 
 /// The unit in which goods are sold.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +25,8 @@ impl Unit {
 }
 
 /// A quantity in thousandths. Written without trailing zeros ("2", "0.475").
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Display)]
+#[display("{}", self.to_decimal().normalize().to_string())]
 pub struct Quantity(i64);
 
 /// Decimal places of a quantity.
@@ -39,6 +37,8 @@ pub const QUANTITY_SCALE: u32 = 3;
 pub struct NotQuantity {
     text: String,
 }
+
+fixed_point!(Quantity, NotQuantity, "a quantity", "0.475");
 
 impl Quantity {
     pub const ZERO: Quantity = Quantity(0);
@@ -72,74 +72,6 @@ impl Quantity {
     /// True if no part of a unit is left over.
     pub const fn is_whole(self) -> bool {
         self.0 % 1000 == 0
-    }
-}
-
-impl Add for Quantity {
-    type Output = Quantity;
-    fn add(self, other: Quantity) -> Quantity {
-        Quantity(self.0.checked_add(other.0).expect("a quantity overflows"))
-    }
-}
-
-impl Sub for Quantity {
-    type Output = Quantity;
-    fn sub(self, other: Quantity) -> Quantity {
-        Quantity(self.0.checked_sub(other.0).expect("a quantity overflows"))
-    }
-}
-
-impl Neg for Quantity {
-    type Output = Quantity;
-    fn neg(self) -> Quantity {
-        Quantity(self.0.checked_neg().expect("a quantity overflows"))
-    }
-}
-
-impl Sum for Quantity {
-    fn sum<I: Iterator<Item = Quantity>>(quantities: I) -> Quantity {
-        quantities.fold(Quantity::ZERO, Add::add)
-    }
-}
-
-impl fmt::Display for Quantity {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&self.to_decimal().normalize().to_string())
-    }
-}
-
-impl FromStr for Quantity {
-    type Err = NotQuantity;
-    fn from_str(text: &str) -> Result<Quantity, NotQuantity> {
-        let refuse = || NotQuantity { text: text.to_owned() };
-        let decimal = Decimal::from_str_exact(text.trim()).map_err(|_| refuse())?;
-        Quantity::from_decimal_exact(decimal).ok_or_else(refuse)
-    }
-}
-
-impl Serialize for Quantity {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        if serializer.is_human_readable() { serializer.collect_str(self) } else { serializer.serialize_i64(self.0) }
-    }
-}
-
-impl<'de> Deserialize<'de> for Quantity {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Quantity, D::Error> {
-        struct Text;
-        impl Visitor<'_> for Text {
-            type Value = Quantity;
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a quantity as a decimal string, such as \"0.475\"")
-            }
-            fn visit_str<E: de::Error>(self, text: &str) -> Result<Quantity, E> {
-                text.parse().map_err(E::custom)
-            }
-        }
-        if deserializer.is_human_readable() {
-            deserializer.deserialize_str(Text)
-        } else {
-            i64::deserialize(deserializer).map(Quantity)
-        }
     }
 }
 

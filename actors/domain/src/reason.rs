@@ -1,7 +1,6 @@
 //! Why a device or a line does not work: a kind that screens translate for the cashier, and the driver's own sentence.
 
-use std::fmt;
-
+use derive_more::Display;
 use serde::de::IntoDeserializer;
 use serde::de::value::{Error, StrDeserializer};
 use serde::{Deserialize, Serialize};
@@ -31,7 +30,8 @@ impl ReasonKind {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Display)]
+#[display("{text}")]
 pub struct Reason {
     pub kind: ReasonKind,
     /// In English, for logs and journals.
@@ -48,12 +48,6 @@ impl Reason {
     #[must_use]
     pub fn with_detail(self, detail: impl Into<String>) -> Reason {
         Reason { detail: detail.into(), ..self }
-    }
-}
-
-impl fmt::Display for Reason {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&self.text)
     }
 }
 

@@ -5,10 +5,11 @@
 //! - RT-2 A grant covers one right, and works once and only until it expires.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use chrono::{DateTime, FixedOffset, TimeDelta};
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 use crate::ids::OperatorNumber;
 use crate::money::Money;
@@ -17,7 +18,8 @@ use crate::word::word_of;
 /// Short, so that a grant does not outlast the supervisor's presence.
 pub const GRANT_LASTS: TimeDelta = TimeDelta::minutes(2);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display, VariantArray)]
+#[display("{}", self.name())]
 #[serde(rename_all = "snake_case")]
 pub enum Right {
     OpenShift,
@@ -54,39 +56,11 @@ pub enum Right {
 }
 
 impl Right {
-    pub const ALL: [Right; 21] = [
-        Right::OpenShift,
-        Right::CloseShift,
-        Right::CloseWithDifference,
-        Right::SeeExpectedCash,
-        Right::MoveCash,
-        Right::OpenDrawer,
-        Right::VoidLines,
-        Right::CancelReceipt,
-        Right::Discount,
-        Right::EnterPrice,
-        Right::ChangePrice,
-        Right::ReturnByReceipt,
-        Right::ReturnWithoutReceipt,
-        Right::RefundInCash,
-        Right::ReturnByFiscalCode,
-        Right::SellOnCredit,
-        Right::GiveOverLimit,
-        Right::Reprint,
-        Right::Train,
-        Right::ResolveConflict,
-        Right::Approve,
-    ];
+    pub const ALL: [Right; Right::VARIANTS.len()] = *Self::VARIANTS.first_chunk().expect("same length");
 
     /// Its name in settings, journals and scripts.
     pub fn name(self) -> &'static str {
         word_of(&self)
-    }
-}
-
-impl fmt::Display for Right {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.name())
     }
 }
 

@@ -43,9 +43,7 @@ impl VatRate {
             }
         }
     }
-}
 
-impl VatRate {
     /// The VAT that goes on top of `net`, rounded half up to the minor unit.
     pub fn added_to(self, net: Money) -> Money {
         match self {

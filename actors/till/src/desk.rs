@@ -11,6 +11,7 @@ use domain::money::Money;
 use domain::receipt::{Baseline, Event, Receipt, ReceiptKind, Sign};
 use domain::rights::Grant;
 use domain::shift::Shift;
+use domain::word::word_of;
 use messages::v1::document::{CashKind, Pieces};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -129,32 +130,8 @@ impl Record {
     pub fn kind(&self) -> &'static str {
         match self {
             Record::Receipt(event) => event.name(),
-            Record::SignedOn(_) => "signed_on",
-            Record::SignedOff => "signed_off",
-            Record::Locked { .. } => "locked",
-            Record::PinWrong { .. } => "pin_wrong",
-            Record::PinForgiven { .. } => "pin_forgiven",
-            Record::Granted(_) => "granted",
-            Record::GrantUsed(_) => "grant_used",
-            Record::FiscalCodeChosen { .. } => "fiscal_code_chosen",
-            Record::ClockTrusted { .. } => "clock_trusted",
-            Record::MarksAnswered { .. } => "marks_answered",
-            Record::ReleaseHeard { .. } => "release_heard",
-            Record::OperationsKept { .. } => "operations_kept",
-            Record::Reprinted { .. } => "reprinted",
-            Record::TrainingBegan => "training_began",
-            Record::TrainingEnded => "training_ended",
-            Record::ConflictSettled { .. } => "conflict_settled",
-            Record::KindChosen { .. } => "kind_chosen",
-            Record::InputRejected { .. } => "input_rejected",
             Record::DeviceBegun(begun) => begun.operation.name(),
-            Record::DeviceDone { .. } => "device_done",
-            Record::DeviceGivenUp { .. } => "device_given_up",
-            Record::TakenBack { .. } => "taken_back",
-            Record::StrayShiftClosed { .. } => "stray_shift_closed",
-            Record::Counted { .. } => "counted",
-            Record::DrawerOpened { .. } => "drawer_opened",
-            Record::FiscalConflict { .. } => "fiscal_conflict",
+            _ => word_of(self),
         }
     }
 }

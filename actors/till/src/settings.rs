@@ -1,6 +1,5 @@
 //! What a till is told about itself, and the ports through which it reaches the world.
 
-use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
 use std::sync::Arc;
@@ -37,7 +36,7 @@ pub enum UnknownOperators {
 }
 
 /// A point of a receipt's way that is passed once: what stands before it is stored, what follows has not begun.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
 pub enum SagaStep {
     Open,
     /// Where the terminal stood is stored; it was not asked yet.
@@ -76,19 +75,7 @@ impl SagaStep {
     pub const OF_ACCOUNTS: [SagaStep; 2] = [SagaStep::AccountAsked, SagaStep::AccountAnswered];
 
     pub fn name(self) -> &'static str {
-        match self {
-            SagaStep::Open => "Open",
-            SagaStep::TerminalAsked => "TerminalAsked",
-            SagaStep::TerminalAnswered => "TerminalAnswered",
-            SagaStep::AccountAsked => "AccountAsked",
-            SagaStep::AccountAnswered => "AccountAnswered",
-            SagaStep::Paying => "Paying",
-            SagaStep::Paid => "Paid",
-            SagaStep::Fiscalising => "Fiscalising",
-            SagaStep::Registered => "Registered",
-            SagaStep::Fiscalised => "Fiscalised",
-            SagaStep::Closed => "Closed",
-        }
+        self.into()
     }
 }
 
@@ -118,12 +105,13 @@ pub type StepHook = Arc<dyn Fn(SagaStep) + Send + Sync>;
 /// Makes the driver of the fiscal device, anew for each life of the till.
 pub type DeviceFactory = Arc<dyn Fn() -> Box<dyn FiscalDevice> + Send + Sync>;
 
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
 pub struct TillSettings {
     pub store: StoreId,
     pub till: TillId,
     pub unknown_operators: UnknownOperators,
     /// None in a shop; tests and drills stop the till there.
+    #[debug(skip)]
     pub on_step: Option<StepHook>,
     /// Nothing of it is real: it says so on paper and on the screen.
     pub training: bool,
@@ -141,12 +129,6 @@ impl TillSettings {
             training: false,
             software: link::requests::SOFTWARE.to_owned(),
         }
-    }
-}
-
-impl fmt::Debug for TillSettings {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("TillSettings").field("store", &self.store).field("till", &self.till).finish_non_exhaustive()
     }
 }
 

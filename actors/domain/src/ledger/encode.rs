@@ -55,10 +55,10 @@ pub fn decode(bytes: &[u8]) -> Result<(Posting, &[u8]), EncodeError> {
         return Err(EncodeError::Version(version));
     }
     let code = reader.u8()?;
-    let code = Code::from_code(code).ok_or(EncodeError::Code(code.into()))?;
+    let code = Code::from_repr(code).ok_or(EncodeError::Code(code.into()))?;
     let slices = reader.u16()?;
     let of = reader.u16()?;
-    let of = TransferCode::from_code(of).ok_or(EncodeError::Code(of))?;
+    let of = TransferCode::from_repr(of).ok_or(EncodeError::Code(of))?;
     let flags = reader.u16()?;
     let id = TransferId(reader.u128()?);
     let debit = AccountId(reader.u128()?);

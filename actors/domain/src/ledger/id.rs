@@ -3,6 +3,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use strum::{FromRepr, VariantArray};
 
 /// Width of an owner's number: for owners that the root numbers, and those that a store numbers while it is offline.
 pub const OWNER_BITS: u32 = 44;
@@ -10,7 +11,7 @@ pub const OWNER_BITS: u32 = 44;
 pub const NODE_BITS: u32 = 20;
 
 /// What an account is for. Values are kept in books for ever: never reuse one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, FromRepr, VariantArray)]
 #[serde(rename_all = "snake_case")]
 #[repr(u16)]
 pub enum AccountKind {
@@ -48,28 +49,7 @@ pub enum AccountKind {
 }
 
 impl AccountKind {
-    pub const ALL: [AccountKind; 16] = [
-        AccountKind::TenderIn,
-        AccountKind::Credit,
-        AccountKind::Debt,
-        AccountKind::Prepaid,
-        AccountKind::Gift,
-        AccountKind::Bonus,
-        AccountKind::BonusPending,
-        AccountKind::Stamps,
-        AccountKind::Escrow,
-        AccountKind::Quarantine,
-        AccountKind::Clearing,
-        AccountKind::Redeemed,
-        AccountKind::Breakage,
-        AccountKind::Expense,
-        AccountKind::Adjustment,
-        AccountKind::Suspense,
-    ];
-
-    pub fn from_code(code: u16) -> Option<AccountKind> {
-        AccountKind::ALL.into_iter().find(|kind| *kind as u16 == code)
-    }
+    pub const ALL: [AccountKind; AccountKind::VARIANTS.len()] = *Self::VARIANTS.first_chunk().expect("same length");
 
     /// A customer's own: opened by the directory, never below zero (beyond its limit).
     pub const fn is_wallet(self) -> bool {
@@ -91,7 +71,8 @@ impl AccountKind {
 }
 
 /// `kind(16) wallet(16) asset(32) node(20) owner(44)`, most significant first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, derive_more::Debug)]
+#[debug("{self}")]
 pub struct AccountId(pub u128);
 
 impl AccountId {
@@ -125,12 +106,12 @@ impl AccountId {
 
     /// The wallet that an escrow or a quarantine draws from.
     pub fn underlying(self) -> Option<AccountId> {
-        let wallet = AccountKind::from_code((self.0 >> 96) as u16)?;
+        let wallet = AccountKind::from_repr((self.0 >> 96) as u16)?;
         Some(AccountId::wallet(wallet, self.asset(), self.owner()))
     }
 
     pub fn kind(self) -> Option<AccountKind> {
-        AccountKind::from_code((self.0 >> 112) as u16)
+        AccountKind::from_repr((self.0 >> 112) as u16)
     }
 
     pub const fn asset(self) -> u32 {
@@ -149,7 +130,7 @@ impl AccountId {
     pub fn has_lots(self) -> bool {
         let of = |code: u16| {
             matches!(
-                AccountKind::from_code(code),
+                AccountKind::from_repr(code),
                 Some(AccountKind::Bonus | AccountKind::BonusPending | AccountKind::Gift | AccountKind::Stamps)
             )
         };
@@ -165,12 +146,6 @@ impl fmt::Display for AccountId {
             write!(f, ".{wallet}")?;
         }
         write!(f, ":{}:{}:{}", self.asset(), self.node(), self.owner())
-    }
-}
-
-impl fmt::Debug for AccountId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
     }
 }
 

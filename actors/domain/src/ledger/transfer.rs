@@ -1,6 +1,7 @@
 //! What is asked of the ledger, what it answers, and what is written down.
 
 use serde::{Deserialize, Serialize};
+use strum::{FromRepr, VariantArray};
 
 use super::id::{AccountId, TransferId};
 
@@ -20,7 +21,7 @@ pub struct Moment {
 }
 
 /// What a transfer is for. Values are kept for ever: never reuse one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, FromRepr, VariantArray)]
 #[serde(rename_all = "snake_case")]
 #[repr(u16)]
 pub enum TransferCode {
@@ -57,42 +58,7 @@ pub enum TransferCode {
 }
 
 impl TransferCode {
-    pub const ALL: [TransferCode; 30] = [
-        TransferCode::TopUp,
-        TransferCode::GiftActivate,
-        TransferCode::GiftLoad,
-        TransferCode::Hold,
-        TransferCode::Capture,
-        TransferCode::Void,
-        TransferCode::HoldExpired,
-        TransferCode::Purchase,
-        TransferCode::Refund,
-        TransferCode::Reversal,
-        TransferCode::AccruePending,
-        TransferCode::Activate,
-        TransferCode::Clawback,
-        TransferCode::LotExpire,
-        TransferCode::ManualAdjustment,
-        TransferCode::Welcome,
-        TransferCode::Referral,
-        TransferCode::Accrue,
-        TransferCode::Burn,
-        TransferCode::LeaseGrant,
-        TransferCode::LeaseReturn,
-        TransferCode::Fence,
-        TransferCode::QuarantineSpend,
-        TransferCode::QuarantineRelease,
-        TransferCode::LateSpend,
-        TransferCode::PersonToPerson,
-        TransferCode::MergeMove,
-        TransferCode::UnmergeMove,
-        TransferCode::Close,
-        TransferCode::Settle,
-    ];
-
-    pub fn from_code(code: u16) -> Option<TransferCode> {
-        TransferCode::ALL.into_iter().find(|known| *known as u16 == code)
-    }
+    pub const ALL: [TransferCode; TransferCode::VARIANTS.len()] = *Self::VARIANTS.first_chunk().expect("same length");
 }
 
 /// All or nothing with the transfer after it.
@@ -176,7 +142,9 @@ impl Transfer {
 }
 
 /// The answer to a transfer. Numbers are stored and sent: never reuse one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, thiserror::Error)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, thiserror::Error, FromRepr,
+)]
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
 pub enum Code {
@@ -239,41 +207,6 @@ pub enum Code {
 }
 
 impl Code {
-    pub const ALL: [Code; 28] = [
-        Code::Created,
-        Code::Exists,
-        Code::ExistsWithDifferentAmount,
-        Code::ExistsWithDifferentAccounts,
-        Code::ExistsWithDifferentTerms,
-        Code::AlreadyFailed,
-        Code::LinkedFailed,
-        Code::LinkedChainOpen,
-        Code::IdZero,
-        Code::AmountNotPositive,
-        Code::AccountsSame,
-        Code::AssetsDiffer,
-        Code::FlagsConflict,
-        Code::SlicesWrong,
-        Code::DebitNotFound,
-        Code::CreditNotFound,
-        Code::DebitClosed,
-        Code::CreditClosed,
-        Code::Blocked,
-        Code::ExceedsCredits,
-        Code::Overflow,
-        Code::LotsMissing,
-        Code::PendingNotFound,
-        Code::PendingAlreadyPosted,
-        Code::PendingAlreadyVoided,
-        Code::PendingExpired,
-        Code::ExceedsPending,
-        Code::PendingDiffers,
-    ];
-
-    pub fn from_code(code: u8) -> Option<Code> {
-        Code::ALL.into_iter().find(|known| *known as u8 == code)
-    }
-
     /// True for a permanent refusal. The other codes are about an earlier transfer or about the chain.
     pub const fn is_for_ever(self) -> bool {
         self as u8 >= Code::AmountNotPositive as u8

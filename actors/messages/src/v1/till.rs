@@ -182,66 +182,35 @@ pub enum TillCommand {
 }
 
 /// What the till must be told before it does what was asked.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display, strum::IntoStaticStr)]
+#[strum(prefix = "asks_", serialize_all = "snake_case")]
 #[serde(rename_all = "snake_case")]
 pub enum Ask {
     /// Is the buyer that old?
-    Age {
-        years: u8,
-        name: String,
-    },
+    #[display("{name}: is the buyer {years} or older?")]
+    Age { years: u8, name: String },
     /// The code of this marked unit.
-    Mark {
-        name: String,
-    },
-    Price {
-        name: String,
-        from: Money,
-        to: Money,
-    },
+    #[display("{name}: scan the code of the unit itself")]
+    Mark { name: String },
+    #[display("{name}: enter its price, from {from} to {to}")]
+    Price { name: String, from: Money, to: Money },
     /// The weight or number of what is sold by weight.
-    Quantity {
-        name: String,
-    },
+    #[display("{name} is sold by weight: weigh it or enter its quantity")]
+    Quantity { name: String },
     /// The number of the gift card that is sold.
-    Gift {
-        name: String,
-    },
+    #[display("{name}: scan or enter the number of the card")]
+    Gift { name: String },
     /// The PIN of the card that pays; `name` is its last signs.
-    Pin {
-        name: String,
-    },
+    #[display("card {name}: enter its PIN")]
+    Pin { name: String },
     /// A supervisor's word. `right` is the name of the right.
-    Approval {
-        right: String,
-    },
+    #[display("a supervisor must allow this: {right}")]
+    Approval { right: String },
 }
 
 impl Ask {
     pub fn code(&self) -> &'static str {
-        match self {
-            Ask::Age { .. } => "asks_age",
-            Ask::Mark { .. } => "asks_mark",
-            Ask::Price { .. } => "asks_price",
-            Ask::Quantity { .. } => "asks_quantity",
-            Ask::Gift { .. } => "asks_gift",
-            Ask::Pin { .. } => "asks_pin",
-            Ask::Approval { .. } => "asks_approval",
-        }
-    }
-}
-
-impl std::fmt::Display for Ask {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Ask::Age { years, name } => write!(f, "{name}: is the buyer {years} or older?"),
-            Ask::Mark { name } => write!(f, "{name}: scan the code of the unit itself"),
-            Ask::Price { name, from, to } => write!(f, "{name}: enter its price, from {from} to {to}"),
-            Ask::Quantity { name } => write!(f, "{name} is sold by weight: weigh it or enter its quantity"),
-            Ask::Gift { name } => write!(f, "{name}: scan or enter the number of the card"),
-            Ask::Pin { name } => write!(f, "card {name}: enter its PIN"),
-            Ask::Approval { right } => write!(f, "a supervisor must allow this: {right}"),
-        }
+        self.into()
     }
 }
 

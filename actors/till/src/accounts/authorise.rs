@@ -6,6 +6,7 @@ use domain::receipt::account::{AccountAsked, Movement, MovementKind, operation_o
 use domain::receipt::{Input, Receipt, Tender};
 use domain::refusal::{Facts, Refusal};
 use domain::tender::{TenderKind, Wallet};
+use domain::word::word_of;
 use link::requests::AUTHORISE;
 use messages::v1::accounts::{Approval, Authorisation, Authorise, DeclineCode, Declined};
 use messages::v1::till::{Ask, Taken, TillError, TillReply};
@@ -58,7 +59,7 @@ impl Accounts {
                 Ok(yes(asked, approval))
             }
             Some(Authorisation::Declined(no)) => {
-                self.refuse(books, &asked, code_of(&no), false).await?;
+                self.refuse(books, &asked, word_of(&no.code).to_owned(), false).await?;
                 match no.code {
                     DeclineCode::WrongPin if pin.is_none() => {
                         return Err(TillError::Asks(Ask::Pin { name: last_signs(&asked.number) }));
@@ -213,13 +214,6 @@ fn last_signs(number: &str) -> String {
     number.chars().skip(skipped).collect()
 }
 
-fn code_of(no: &Declined) -> String {
-    match serde_json::to_value(no.code) {
-        Ok(serde_json::Value::String(code)) => code,
-        _ => "declined".to_owned(),
-    }
-}
-
 /// The processing centre's no, with what could be had.
 fn declined(no: &Declined) -> TillError {
     let mut text = no.code.to_string();
@@ -230,5 +224,5 @@ fn declined(no: &Declined) -> TillError {
         text.push_str(" (the head office was not asked)");
     }
     let facts = Box::new(Facts { amount: no.available, ..Facts::default() });
-    TillError::Refused { code: code_of(no), text, facts }
+    TillError::Refused { code: word_of(&no.code).to_owned(), text, facts }
 }

@@ -4,6 +4,7 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::refusal::Facts;
 use domain::tender::{TenderKind, Wallet};
+use domain::word::word_of;
 use messages::v1::accounts::Identified;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use messages::v1::view::{CustomerAccount, TillView};
@@ -142,13 +143,8 @@ fn known(account: &CustomerAccount, texts: &Texts) -> Option<String> {
             Some(if customer.online { said } else { format!("{said} ?") })
         }
         Identified::Declined(no) => {
-            let code = serde_json::to_value(no.code).ok()?.as_str()?.to_owned();
-            Some(texts.refusal(&Refusal {
-                code,
-                text: no.code.to_string(),
-                facts: Facts { amount: no.available, ..Facts::default() },
-                subject: None,
-            }))
+            let (code, facts) = (word_of(&no.code).to_owned(), Facts { amount: no.available, ..Facts::default() });
+            Some(texts.refusal(&Refusal { code, text: no.code.to_string(), facts, subject: None }))
         }
     }
 }
