@@ -71,10 +71,7 @@ impl Ledger {
 
     /// Opening an account again only changes its limit.
     pub fn open(&mut self, id: AccountId, limit: i64) {
-        let index = match self.index.get(&id) {
-            Some(index) => *index,
-            None => self.add_account(id, limit),
-        };
+        let index = self.place(id);
         let account = &mut self.accounts[index as usize];
         account.limit = limit;
         account.mark_over_limit();
@@ -145,8 +142,8 @@ impl Ledger {
         self.lots.get(self.account(id)?.slot as usize)
     }
 
-    fn add_account(&mut self, id: AccountId, limit: i64) -> u32 {
-        let mut account = Account::new(id, limit);
+    fn add_account(&mut self, id: AccountId) -> u32 {
+        let mut account = Account::new(id, 0);
         if account.has_lots() {
             account.slot = u32::try_from(self.lots.len()).expect("a ledger has fewer accounts than a u32 counts");
             self.lots.push(Lots::default());

@@ -22,6 +22,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{DateTime, FixedOffset, NaiveTime};
+use serde::{Deserialize, Serialize};
 
 use crate::allocation;
 use crate::claims::Claims;
@@ -62,7 +63,7 @@ pub enum State {
 }
 
 /// What a supervisor allowed.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approval {
     pub right: Right,
     pub requester: OperatorNumber,
@@ -343,12 +344,7 @@ impl Receipt {
                 self.state = if self.tendered.is_zero() { State::Open } else { State::Paying };
             }
             Event::AgeConfirmed { years } => self.age_confirmed = self.age_confirmed.max(*years),
-            Event::Approved { right, requester, approver, reason } => self.approvals.push(Approval {
-                right: *right,
-                requester: requester.clone(),
-                approver: approver.clone(),
-                reason: reason.clone(),
-            }),
+            Event::Approved(approval) => self.approvals.push(approval.clone()),
             Event::Claimed { claim } => self.claims.claim(claim.clone()),
             Event::Released { kind, key } => self.claims.release(*kind, key),
             Event::Taxed { lines } => {

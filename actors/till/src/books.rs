@@ -13,7 +13,7 @@ use link::bell::Bell;
 use link::requests::AskAbove;
 use messages::codec::to_body;
 use messages::v1::settings::{Section, TaxRules};
-use messages::v1::till::TillError;
+use messages::v1::till::{TillError, TillReply};
 use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::disk::{Disk, Room};
@@ -222,6 +222,16 @@ impl Books {
             of_fiscal: self.desk().fiscal_code.clone().filter(|_| kind == ReceiptKind::Return && of.is_none()),
             recalled: None,
         })
+    }
+
+    /// A reply that says only what is still due.
+    pub(crate) fn due_reply(&self) -> TillReply {
+        TillReply { due: self.receipt().map(Receipt::due), ..TillReply::default() }
+    }
+
+    /// Decides `input` for the open receipt and commits the result.
+    pub(crate) async fn record(&mut self, input: &Input) -> Result<(), TillError> {
+        self.commit(Changes::of(self.decide(input)?)).await
     }
 
     pub(crate) async fn commit_if_any(&mut self, changes: Changes) -> Result<(), TillError> {

@@ -3,7 +3,6 @@
 use domain::ids::OperatorNumber;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::Receipt;
 use domain::refusal::Refusal;
 use domain::rights::Asked;
 use messages::v1::document::AuditKind;
@@ -57,7 +56,7 @@ impl Dialogue {
     /// The cashier looks at this line now.
     pub(crate) fn at_line(&mut self, books: &Books, line: Option<u32>) -> TillReply {
         self.last_line = line;
-        TillReply { line, due: books.receipt().map(Receipt::due), ..TillReply::default() }
+        TillReply { line, ..books.due_reply() }
     }
 
     /// The same after a line was added: the change of the sale before is no matter any more.

@@ -30,10 +30,7 @@ pub(crate) async fn find_sale(books: &Books, text: String) -> Result<TillReply, 
 fn sale_by(books: &Books, text: &str) -> Result<SaleBy, TillError> {
     let text = text.trim();
     if text.contains("fn=") {
-        let code: FiscalCode = text
-            .parse()
-            .map_err(|error: domain::fiscal_code::NotFiscalCode| refused(Refusal::NotFiscalCode(error.to_string())))?;
-        return Ok(SaleBy::Fiscal(code));
+        return fiscal_code(text).map(SaleBy::Fiscal);
     }
     if let Ok(uid) = text.parse() {
         return Ok(SaleBy::Uid(ReceiptId(uid)));
@@ -50,6 +47,10 @@ fn sale_by(books: &Books, text: &str) -> Result<SaleBy, TillError> {
         (Some(till), Ok(sequence)) => Ok(SaleBy::Number { store, till, sequence }),
         _ => Err(refused(Refusal::SaleNotFound(text.to_owned()))),
     }
+}
+
+pub(crate) fn fiscal_code(text: &str) -> Result<FiscalCode, TillError> {
+    text.parse::<FiscalCode>().map_err(|error| refused(Refusal::NotFiscalCode(error.to_string())))
 }
 
 /// The sale with what came back of it: here, and as far as the nodes above know elsewhere.
@@ -95,13 +96,9 @@ pub(crate) async fn ask_above(books: &Books, by: &SaleBy) -> Result<Option<Found
     let Some(above) = &books.above else { return Ok(None) };
     let question = AskAbove { type_id: FIND_SALE, body: to_body(by) };
     match above.ask_within(FIND_DEADLINE, question).await {
-        Ok(Ok(body)) => match from_body(&body) {
-            Ok(found) => Ok(Some(found)),
-            Err(error) => {
-                tracing::error!(%error, "the answer about a receipt cannot be read");
-                Err(())
-            }
-        },
+        Ok(Ok(body)) => from_body(&body)
+            .map(Some)
+            .map_err(|error| tracing::error!(%error, "the answer about a receipt cannot be read")),
         Ok(Err(error)) if error.is_unreachable() => Err(()),
         Ok(Err(_)) => Ok(None),
         Err(_) => Err(()),

@@ -88,14 +88,12 @@ pub(crate) async fn ready(
     if let Some(hours) = item.no_sale.filter(|hours| !returns && hours.contain(books.now().time())) {
         return Err(refused(Refusal::NoSaleNow { name: item.name.clone(), hours }));
     }
-    if let Some(years) = item.min_age.filter(|_| !returns) {
-        let confirmed = books.receipt().map_or(0, Receipt::age_confirmed);
-        if years > confirmed && answered.old_enough != Some(true) {
+    let confirmed = books.receipt().map_or(0, Receipt::age_confirmed);
+    if let Some(years) = item.min_age.filter(|years| !returns && *years > confirmed) {
+        if answered.old_enough != Some(true) {
             return Err(TillError::Asks(Ask::Age { years, name: item.name.clone() }));
         }
-        if years > confirmed {
-            answers.push(Record::Receipt(Event::AgeConfirmed { years }));
-        }
+        answers.push(Record::Receipt(Event::AgeConfirmed { years }));
     }
     if item.gift_card {
         line = loading(books, answered, item, line)?;

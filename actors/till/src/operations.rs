@@ -6,6 +6,7 @@ use chrono::NaiveDate;
 use domain::ids::OperatorNumber;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
+use domain::receipt::Sign;
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use domain::shift::Shift;
@@ -99,8 +100,7 @@ pub(crate) async fn move_cash(
     }
     let amount = if kind.goes_out() { -amount } else { amount };
     books.shift()?.decide_cash(amount).map_err(refused)?;
-    let permitted = books.permit(Asked::Right(Right::MoveCash)).await?;
-    books.commit_if_any(permitted).await?;
+    books.require(Asked::Right(Right::MoveCash)).await?;
     begin(books, devices, Operation::MoveCash { amount, reason, kind }).await
 }
 
@@ -153,8 +153,7 @@ pub(crate) async fn report_x(books: &mut Books, devices: &mut Devices) -> Result
     let totals = wire::totals(books.shift()?, books.head());
     if books.section::<CashRules>().blind_count {
         // It says what the drawer should hold.
-        let permitted = books.permit(Asked::Right(Right::SeeExpectedCash)).await?;
-        books.commit_if_any(permitted).await?;
+        books.require(Asked::Right(Right::SeeExpectedCash)).await?;
     }
     if let Err(error) = devices.fiscal.report_x().await {
         tracing::warn!(till = %books.settings.till, %error, "the X report was not printed");
@@ -206,11 +205,7 @@ pub(crate) async fn settle_operation(
     }
     let state = devices.fiscal.state().await.map_err(device_says)?;
     let found = devices.fiscal.find_document(state.last_document).await.map_err(device_says)?;
-    let sign = found.map(|document| domain::receipt::Sign {
-        device: state.device,
-        number: document.number,
-        sign: document.sign,
-    });
+    let sign = found.map(|document| Sign { device: state.device, number: document.number, sign: document.sign });
     end_operation(books, devices, begun, sign).await
 }
 
@@ -218,7 +213,7 @@ async fn end_operation(
     books: &mut Books,
     devices: &mut Devices,
     begun: Begun,
-    sign: Option<domain::receipt::Sign>,
+    sign: Option<Sign>,
 ) -> Result<TillReply, TillError> {
     let at = books.now();
     let done = Record::DeviceDone { at, sign };

@@ -112,14 +112,10 @@ impl Till {
         let by = by.map(|(place, tender, amount)| (place, tender.clone(), amount));
         let less = receipt.lines().iter().find(|open| open.number == line).map_or(Money::ZERO, |line| line.amount);
         let voids = receipt.voids() + less;
-        let permitted = self.books.permit(Asked::Voids { sum: voids }).await?;
-        self.books.commit_if_any(permitted).await?;
+        self.books.require(Asked::Voids { sum: voids }).await?;
         match by {
             Some((place, tender, amount)) => self.reverse(place, &tender, amount, Some(line)).await?,
-            None => {
-                let records = self.books.decide(&Input::TakeOut { line, reversed: None })?;
-                self.books.commit(Changes::of(records)).await?;
-            }
+            None => self.books.record(&Input::TakeOut { line, reversed: None }).await?,
         }
         self.devices.trouble = None;
         self.finish_and_hand_over().await
@@ -186,9 +182,7 @@ impl Till {
             return self.take_and_go_on(Proof { reference, authorisation: String::new(), card: String::new() }).await;
         }
         match self.heard(Said::No(reason.into())).await {
-            Err(TillError::Refused { .. }) => {
-                Ok(TillReply { due: self.books.receipt().map(Receipt::due), ..TillReply::default() })
-            }
+            Err(TillError::Refused { .. }) => Ok(self.books.due_reply()),
             other => other,
         }
     }
@@ -198,9 +192,7 @@ impl Till {
         let Till { books, devices, .. } = self;
         match said {
             Said::Yes(proof) => match devices.store_yes(books, proof).await? {
-                AskedFor::Reversal { .. } => {
-                    Ok(TillReply { due: books.receipt().map(Receipt::due), ..TillReply::default() })
-                }
+                AskedFor::Reversal { .. } => Ok(books.due_reply()),
                 AskedFor::Payment | AskedFor::Refund { .. } => self.paid_or_paying().await,
             },
             Said::No(reason) => devices.store_no(books, reason).await,

@@ -94,13 +94,8 @@ pub async fn receipt(database: &Database, uid: ReceiptId) -> Result<Option<Recei
 
 /// The receipt that ended last.
 pub async fn last_receipt(database: &Database) -> Result<Option<EndedReceipt>, DbErr> {
-    let sql = "SELECT MAX(sequence) AS last FROM receipt";
-    let row = database.reader.query_one_raw(statement(sql, [])).await?;
-    let last: Option<i64> = row.map(|row| row.try_get("", "last")).transpose()?.flatten();
-    match last.and_then(|last| u64::try_from(last).ok()) {
-        Some(last) => Ok(receipts(database, last.saturating_sub(1), 1).await?.pop()),
-        None => Ok(None),
-    }
+    let sql = "SELECT kind, body FROM receipt ORDER BY sequence DESC LIMIT 1";
+    database.reader.query_one_raw(statement(sql, [])).await?.as_ref().map(ended_of).transpose()
 }
 
 /// Totals of the open shift. None if it is closed.

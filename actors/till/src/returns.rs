@@ -1,7 +1,6 @@
 //! Goods that come back: of a sale that is found here or above, of one that cannot be found now, or without a receipt.
 
 use chrono::TimeDelta;
-use domain::fiscal_code::NotFiscalCode;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -19,7 +18,7 @@ use crate::accounts::{
 };
 use crate::books::{Books, refused};
 use crate::desk::Record;
-use crate::finding::sale;
+use crate::finding::{fiscal_code, sale};
 use crate::paying::drawer_holds;
 use crate::staff::noted_grants;
 use crate::store::Changes;
@@ -95,8 +94,7 @@ impl Till {
     /// Money of a return goes back so, unless points have paid for all of it.
     async fn give_back_as(&mut self, tender: Tender) -> Result<TillReply, TillError> {
         if !is_paid(&self.books) {
-            let records = self.books.decide(&Input::Tender { tender, rounding: None })?;
-            self.books.commit(Changes::of(records)).await?;
+            self.books.record(&Input::Tender { tender, rounding: None }).await?;
         }
         self.paid_or_paying().await
     }
@@ -197,10 +195,7 @@ pub(crate) async fn choose_next(books: &mut Books, code: Option<String>) -> Resu
         return Err(refused(Refusal::ReceiptOpen));
     }
     let chosen = match (code, books.desk().kind) {
-        (Some(code), _) => {
-            let not_one = |error: NotFiscalCode| refused(Refusal::NotFiscalCode(error.to_string()));
-            Record::FiscalCodeChosen { code: code.parse().map_err(not_one)? }
-        }
+        (Some(code), _) => Record::FiscalCodeChosen { code: fiscal_code(&code)? },
         (None, ReceiptKind::Sale) => Record::KindChosen { kind: ReceiptKind::Return },
         (None, ReceiptKind::Return) => Record::KindChosen { kind: ReceiptKind::Sale },
     };

@@ -93,7 +93,7 @@ impl Till {
         stored.map_err(|error| self.devices.wait(&self.books, error.to_string().into()))?;
         self.devices.trouble = None;
         self.dialogue.last_change = Some(closed.change);
-        Ok(said_of(closed))
+        Ok(closed_reply(closed))
     }
 
     /// What closes `receipt`, which is paid.
@@ -120,9 +120,8 @@ impl Till {
         let untouched = receipt.lines().is_empty();
         self.device_did_nothing().await?;
         if !untouched {
-            let permitted = self.books.permit(Asked::Right(Right::CancelReceipt)).await?;
             // The grant is used up before money moves, so that it is used for this.
-            self.books.commit_if_any(permitted).await?;
+            self.books.require(Asked::Right(Right::CancelReceipt)).await?;
         }
         self.reverse_payments().await?;
         let Till { books, devices, dialogue, accounts, .. } = self;
@@ -166,8 +165,7 @@ impl Till {
         if !devices.trouble.as_ref().is_some_and(|trouble| trouble.conflict) && !asked {
             return Err(refused(Refusal::NothingWaits));
         }
-        let permitted = books.permit(Asked::Right(Right::ResolveConflict)).await?;
-        books.commit_if_any(permitted).await?;
+        books.require(Asked::Right(Right::ResolveConflict)).await?;
         let word = if made { "made" } else { "not made" };
         let note = books.audit(AuditKind::ConflictSettled, word.to_owned(), reason.clone());
         let settled = Record::ConflictSettled { made, reason: reason.clone() };
@@ -207,7 +205,7 @@ impl Till {
         if self.books.desk().begun.is_some() {
             return finish_operation(&mut self.books, &mut self.devices).await;
         }
-        self.dialogue.finished.take().map(said_of).ok_or_else(|| refused(Refusal::NothingWaits))
+        self.dialogue.finished.take().map(closed_reply).ok_or_else(|| refused(Refusal::NothingWaits))
     }
 
     /// What the last life had begun with a device or a terminal.
@@ -240,7 +238,7 @@ impl Till {
     }
 }
 
-fn said_of(closed: v1::Receipt) -> TillReply {
+pub(crate) fn closed_reply(closed: v1::Receipt) -> TillReply {
     let (change, due) = (Some(closed.change), Some(Money::ZERO));
     TillReply { change, due, receipt: Some(Box::new(closed)), ..TillReply::default() }
 }

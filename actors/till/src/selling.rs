@@ -135,12 +135,9 @@ impl Till {
 
 pub(crate) async fn check_price(books: &Books, data: String) -> Result<TillReply, TillError> {
     books.signed_on()?;
-    let (item, price) = match books.catalogue.find(&data).await.map_err(not_read)? {
-        Found::Item(item) | Found::Weighed { item, .. } | Found::Pieces { item, .. } => {
-            let price = item.price;
-            (item, price)
-        }
-        Found::Priced { item, amount, .. } => (item, amount),
+    let (price, item) = match books.catalogue.find(&data).await.map_err(not_read)? {
+        Found::Item(item) | Found::Weighed { item, .. } | Found::Pieces { item, .. } => (item.price, item),
+        Found::Priced { item, amount, .. } => (amount, item),
         Found::BadCheckDigit { expected } => return Err(refused(Refusal::BadCheckDigit { expected })),
         Found::Unknown => return Err(refused(Refusal::UnknownCode(data))),
         Found::NotForSale { value, .. } => return Err(refused(Refusal::NotForSale(value))),

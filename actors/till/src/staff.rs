@@ -5,7 +5,7 @@ use argon2::password_hash::PasswordVerifier;
 use argon2::password_hash::phc::PasswordHash;
 use chrono::TimeDelta;
 use domain::ids::OperatorNumber;
-use domain::receipt::Event;
+use domain::receipt::{Approval, Event};
 use domain::refusal::Refusal;
 use domain::rights::{Asked, GRANT_LASTS, Grant, Permissions, Right};
 use messages::v1::catalogue::Operator;
@@ -37,8 +37,7 @@ impl Books {
             // Somebody else's open receipt: a supervisor takes it over.
             let permissions = self.permissions(&operator.number).await?;
             if !permissions.allow(Asked::Right(Right::Approve)) {
-                let name = desk.operator.as_ref().map(|before| before.name.clone()).unwrap_or_default();
-                return Err(refused(Refusal::Locked(name)));
+                return Err(refused(Refusal::Locked(self.operator_name())));
             }
         }
         let note = self.audit(AuditKind::Unlocked, operator.number.0.clone(), String::new());
@@ -101,13 +100,9 @@ impl Books {
     async fn may_try(&mut self, number: &OperatorNumber) -> Result<(), TillError> {
         let Some(wrong) = self.desk().wrong_pins.get(number).copied() else { return Ok(()) };
         if wrong.count >= PINS_MAX {
-            let asked = Asked::Right(Right::Approve);
-            let Some(grant) = self.grant_for(asked) else {
-                self.lacks = Some(asked);
-                return Err(TillError::Asks(Ask::Approval { right: Right::Approve.name().to_owned() }));
-            };
+            let granted = self.granted(Asked::Right(Right::Approve))?;
             let forgiven = Changes::of(vec![Record::PinForgiven { operator: number.clone() }]);
-            return self.commit(self.use_grant(grant).and(forgiven)).await;
+            return self.commit(granted.and(forgiven)).await;
         }
         let Some(over) = wrong.count.checked_sub(PINS_FREE) else { return Ok(()) };
         let wait = (PIN_WAIT_S << over.min(10)).min(PIN_WAIT_MAX_S);
@@ -148,13 +143,13 @@ impl Books {
         if self.permissions(&number).await?.allow(asked) {
             return Ok(Changes::default());
         }
-        match self.grant_for(asked) {
-            Some(grant) => Ok(self.use_grant(grant)),
-            None => {
-                self.lacks = Some(asked);
-                Err(TillError::Asks(Ask::Approval { right: asked.right().name().to_owned() }))
-            }
-        }
+        self.granted(asked)
+    }
+
+    /// Like [`Books::permit`], but commits the use of a grant at once.
+    pub(crate) async fn require(&mut self, asked: Asked) -> Result<(), TillError> {
+        let permitted = self.permit(asked).await?;
+        self.commit_if_any(permitted).await
     }
 
     fn use_grant(&self, grant: Grant) -> Changes {
@@ -172,9 +167,14 @@ impl Books {
         Changes::of(records).noting(note.map(|note| AuditNoted { operator, approver, amount, ..note }))
     }
 
-    fn grant_for(&self, asked: Asked) -> Option<Grant> {
+    /// Uses a grant that covers `asked`, or asks for a supervisor.
+    fn granted(&mut self, asked: Asked) -> Result<Changes, TillError> {
         let now = self.now();
-        self.desk().grants.iter().find(|grant| grant.covers(asked, now)).cloned()
+        if let Some(grant) = self.desk().grants.iter().find(|grant| grant.covers(asked, now)) {
+            return Ok(self.use_grant(grant.clone()));
+        }
+        self.lacks = Some(asked);
+        Err(TillError::Asks(Ask::Approval { right: asked.right().name().to_owned() }))
     }
 
     /// A supervisor's word for what somebody lacks the right to.
@@ -233,12 +233,8 @@ impl Books {
 
 /// What a receipt keeps of a grant.
 fn approved(grant: &Grant) -> Event {
-    Event::Approved {
-        right: grant.asked.right(),
-        requester: grant.requester.clone(),
-        approver: grant.approver.clone(),
-        reason: grant.reason.clone(),
-    }
+    let Grant { asked, requester, approver, reason, .. } = grant.clone();
+    Event::Approved(Approval { right: asked.right(), requester, approver, reason })
 }
 
 /// Grants that were used before there was a receipt to note them on.

@@ -95,13 +95,10 @@ impl Changes {
     pub(crate) fn and(mut self, then: Changes) -> Changes {
         self.records.extend(then.records);
         self.documents.extend(then.documents);
-        Changes {
-            records: self.records,
-            documents: self.documents,
-            ended: then.ended.or(self.ended),
-            taken: then.taken.or(self.taken),
-            copied: then.copied.or(self.copied),
-        }
+        self.ended = then.ended.or(self.ended);
+        self.taken = then.taken.or(self.taken);
+        self.copied = then.copied.or(self.copied);
+        self
     }
 }
 

@@ -17,6 +17,7 @@ use crate::draft::Draft;
 use crate::finding::sale;
 use crate::goods;
 use crate::paying::drawer_holds;
+use crate::saga::closed_reply;
 use crate::staff::noted_grants;
 use crate::store::Changes;
 use crate::till::Till;
@@ -100,8 +101,11 @@ impl Till {
             return Err(refused(Refusal::NotCovered { due: draft.receipt.due() }));
         }
         let Some(document) = fiscal::document(&draft.receipt, &operator.name) else {
-            let (closing, _) = self.closing(&draft.receipt, None)?;
-            return self.store_closed(draft, permitted.and(closing)).await;
+            // Nothing goes to the fiscal device, so one commit is enough.
+            let (closing, closed) = self.closing(&draft.receipt, None)?;
+            self.books.commit(Changes::of(draft.records).and(permitted).and(closing)).await?;
+            self.dialogue.last_change = Some(closed.change);
+            return Ok(closed_reply(closed));
         };
         let baseline = fiscal::baseline(&mut *devices.fiscal).await;
         if let Ok(baseline) = &baseline {
@@ -110,18 +114,8 @@ impl Till {
         books.commit(permitted.and(Changes::of(draft.records))).await?;
         match baseline {
             Ok(baseline) => self.register(&document, &baseline, true).await,
-            Err(error) => Err(devices.wait(books, error.to_string().into())),
+            Err(error) => Err(devices.wait(books, error.into())),
         }
-    }
-
-    /// A receipt of which nothing goes to the device is stored in one go.
-    async fn store_closed(&mut self, draft: Draft, mut closing: Changes) -> Result<TillReply, TillError> {
-        let closed = closing.ended.as_ref().map(|ended| Box::new(ended.receipt.clone()));
-        closing.records.splice(0..0, draft.records);
-        self.books.commit(closing).await?;
-        let change = closed.as_ref().map(|receipt| receipt.change);
-        self.dialogue.last_change = change;
-        Ok(TillReply { change, due: Some(Money::ZERO), receipt: closed, ..TillReply::default() })
     }
 }
 

@@ -119,11 +119,7 @@ pub(crate) fn receipt(
         vat: receipt.vat().into_iter().map(|(rate, amount)| v1::VatSum { rate, amount }).collect(),
         tenders: tenders(receipt),
         change: receipt.change(),
-        fiscal: sign.map(|sign| v1::Fiscal {
-            device: sign.device.clone(),
-            number: sign.number,
-            sign: sign.sign.clone(),
-        }),
+        fiscal: sign.cloned(),
         of: opening.of,
         of_fiscal: opening.of_fiscal.clone(),
         customer: receipt.customer().map(str::to_owned),

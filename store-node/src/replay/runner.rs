@@ -42,13 +42,6 @@ impl Summary {
     }
 }
 
-/// A refusal, as shown in the result line.
-#[derive(Debug)]
-pub(super) struct Refused {
-    code: String,
-    text: String,
-}
-
 #[derive(Debug, thiserror::Error)]
 #[error("operation {n} ({name}): {error:#}")]
 pub struct NodeFailed {
@@ -58,7 +51,11 @@ pub struct NodeFailed {
 }
 
 pub(super) enum Failure {
-    Refused(Refused),
+    /// Shown in the result line.
+    Refused {
+        code: String,
+        text: String,
+    },
     Node(anyhow::Error),
 }
 
@@ -70,12 +67,12 @@ impl From<anyhow::Error> for Failure {
 
 impl From<TillError> for Failure {
     fn from(error: TillError) -> Failure {
-        Failure::Refused(Refused { code: error.code().to_owned(), text: error.to_string() })
+        Failure::Refused { code: error.code().to_owned(), text: error.to_string() }
     }
 }
 
 pub(super) fn refuse(code: &str, text: impl Into<String>) -> Failure {
-    Failure::Refused(Refused { code: code.to_owned(), text: text.into() })
+    Failure::Refused { code: code.to_owned(), text: text.into() }
 }
 
 /// The state of a run: the chain of nodes, and everything that later lines may refer to.
@@ -163,7 +160,7 @@ impl Runner {
                 result.extend(fields);
                 Ok((result, false))
             }
-            Err(Failure::Refused(Refused { code, text })) => {
+            Err(Failure::Refused { code, text }) => {
                 result.insert("ok".to_owned(), json!(false));
                 result.insert("error".to_owned(), json!({"code": code, "text": text}));
                 Ok((result, true))
@@ -202,7 +199,7 @@ impl Runner {
                 };
                 let identifies = matches!(command, TillCommand::Customer { .. });
                 let reply = match self.ask(&store, till, command).await {
-                    Err(Failure::Refused(refused)) if refused.code == ASKS_APPROVAL && operation.approver.is_some() => {
+                    Err(Failure::Refused { code, .. }) if code == ASKS_APPROVAL && operation.approver.is_some() => {
                         self.approve(&store, till, operation).await?
                     }
                     other => other?,
@@ -316,7 +313,7 @@ impl Runner {
         let approve = TillCommand::Approve { operator, pin, reason: "approved".to_owned() };
         for _ in 0..APPROVALS_MAX {
             match self.ask(store, till, approve.clone()).await {
-                Err(Failure::Refused(refused)) if refused.code == ASKS_APPROVAL => {}
+                Err(Failure::Refused { code, .. }) if code == ASKS_APPROVAL => {}
                 other => return other,
             }
         }

@@ -7,6 +7,7 @@ use chrono::TimeDelta;
 use devices::terminal::TerminalError;
 use domain::refusal::Refusal;
 use domain::tender::TenderKind;
+use messages::v1::accounts::DeclineCode;
 use store_node::tui::actions::{self, Act};
 use store_node::tui::texts::{Language, Texts};
 
@@ -82,9 +83,11 @@ fn figures_are_written_as_the_language_writes_them() {
 fn every_refusal_of_the_rules_has_its_text() {
     let known = keys("en");
     // Serde lists all variants when it does not know one.
-    let listed = serde_json::from_str::<Refusal>("\"?\"").unwrap_err().to_string();
-    let codes: Vec<&str> = listed.split('`').skip(3).step_by(2).collect();
-    assert!(codes.len() > 30 && codes.contains(&"already_paid"), "{listed}");
+    let of_rules = serde_json::from_str::<Refusal>("\"?\"").unwrap_err().to_string();
+    let of_accounts = serde_json::from_str::<DeclineCode>("\"?\"").unwrap_err().to_string();
+    let codes: Vec<&str> =
+        [&of_rules, &of_accounts].into_iter().flat_map(|listed| listed.split('`').skip(3).step_by(2)).collect();
+    assert!(codes.len() > 30 && codes.contains(&"already_paid") && codes.contains(&"card_blocked"), "{codes:?}");
     for code in codes {
         let key = format!("refusal-{}", code.replace('_', "-"));
         assert!(known.contains(&key), "{key} has no text");

@@ -178,10 +178,10 @@ impl Ledger {
         postings.push(posting);
     }
 
-    fn place(&mut self, id: AccountId) -> u32 {
+    pub(super) fn place(&mut self, id: AccountId) -> u32 {
         match self.index.get(&id) {
             Some(index) => *index,
-            None => self.add_account(id, 0),
+            None => self.add_account(id),
         }
     }
 

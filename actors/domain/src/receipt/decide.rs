@@ -146,12 +146,7 @@ impl Receipt {
                 self.only_if(takes_money, || Event::CustomerIdentified { number: number.clone() })
             }
             Input::ConfirmAge { years } => Ok(vec![Event::AgeConfirmed { years: *years }]),
-            Input::Approve(Approval { right, requester, approver, reason }) => Ok(vec![Event::Approved {
-                right: *right,
-                requester: requester.clone(),
-                approver: approver.clone(),
-                reason: reason.clone(),
-            }]),
+            Input::Approve(approval) => Ok(vec![Event::Approved(approval.clone())]),
             Input::AskTerminal(asked) => self.decide_ask(asked),
             Input::TerminalRefused { reason } => match self.asked {
                 Some(_) => Ok(vec![Event::TerminalRefused { reason: reason.clone() }]),

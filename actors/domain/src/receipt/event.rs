@@ -5,6 +5,7 @@ use crate::tender::TenderKind;
 use chrono::{DateTime, FixedOffset};
 use serde::{Deserialize, Serialize};
 
+use super::Approval;
 use super::account::{AccountAsked, Burn, KnownCustomer, Load, Movement};
 use super::off::{Off, OffBy};
 use crate::claims::{Claim, ClaimKind};
@@ -13,7 +14,6 @@ use crate::hours::Hours;
 use crate::ids::{ItemCode, OperatorNumber, ReceiptId};
 use crate::money::Money;
 use crate::quantity::{Quantity, Unit};
-use crate::rights::Right;
 use crate::vat::VatRate;
 use crate::word::word_of;
 use uuid::Uuid;
@@ -341,12 +341,7 @@ pub enum Event {
     AgeConfirmed {
         years: u8,
     },
-    Approved {
-        right: Right,
-        requester: OperatorNumber,
-        approver: OperatorNumber,
-        reason: String,
-    },
+    Approved(Approval),
     Claimed {
         claim: Claim,
     },

@@ -3,7 +3,7 @@
 
 use domain::money::Money;
 use domain::receipt::account::{AccountAsked, Movement, MovementKind, operation_of};
-use domain::receipt::{Input, Receipt, Tender};
+use domain::receipt::{Input, Tender};
 use domain::refusal::{Facts, Refusal};
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
@@ -85,8 +85,7 @@ impl Accounts {
         may_hold: bool,
     ) -> Result<(), TillError> {
         let refused = Input::AccountRefused { operation: asked.operation, code, may_hold };
-        let records = books.decide(&refused)?;
-        books.commit(Changes::of(records)).await?;
+        books.record(&refused).await?;
         self.release_held(books);
         Ok(())
     }
@@ -131,10 +130,9 @@ impl Accounts {
     /// What was taken from an account last goes back to it.
     pub(crate) async fn give_back(&mut self, books: &mut Books) -> Result<TillReply, TillError> {
         books.may_sell()?;
-        let records = books.decide(&Input::GiveBack)?;
-        books.commit(Changes::of(records)).await?;
+        books.record(&Input::GiveBack).await?;
         self.release_held(books);
-        Ok(TillReply { due: books.receipt().map(Receipt::due), ..TillReply::default() })
+        Ok(books.due_reply())
     }
 }
 

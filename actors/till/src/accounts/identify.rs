@@ -44,7 +44,7 @@ impl Accounts {
         };
         books.commit(Changes::of(records)).await?;
         self.ask_who(books);
-        Ok(TillReply { due: books.receipt().map(Receipt::due), ..TillReply::default() })
+        Ok(books.due_reply())
     }
 
     /// Ask who the customer of the open receipt is.

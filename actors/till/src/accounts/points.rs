@@ -15,7 +15,6 @@ use uuid::Uuid;
 use super::authorise::ask;
 use super::{Accounts, programmes};
 use crate::books::{Books, refused};
-use crate::store::Changes;
 
 /// More points than anybody has: for what the rules allow, whoever the customer is.
 const ANY: Money = loyalty::POINTS_MAX;
@@ -67,10 +66,8 @@ impl Accounts {
         let parts = lines.zip(parts).filter(|(_, amount)| amount.is_positive());
         let parts = parts.map(|(line, amount)| BurnPart { line, amount }).collect();
         let taken = yes.taken();
-        let records = books.decide(&Input::Burn(Box::new(Burn { taken: yes.movement, parts })))?;
-        books.commit(Changes::of(records)).await?;
-        let due = books.receipt().map(Receipt::due);
-        Ok(TillReply { due, taken: Some(taken), ..TillReply::default() })
+        books.record(&Input::Burn(Box::new(Burn { taken: yes.movement, parts }))).await?;
+        Ok(TillReply { taken: Some(taken), ..books.due_reply() })
     }
 
     /// The programme whose points the customer has; before the store has said so, the first one that takes points.

@@ -47,8 +47,7 @@ impl Devices {
     ) -> Result<(), TillError> {
         let Some(terminal) = self.terminal(kind) else { return Err(refused(Refusal::NoTerminal)) };
         let mark = terminal.mark().await.map_err(|error| refused(Refusal::Terminal(error.into())))?;
-        let records = books.decide(&Input::AskTerminal(Asked { kind, amount, for_what, mark }))?;
-        books.commit(Changes::of(records)).await?;
+        books.record(&Input::AskTerminal(Asked { kind, amount, for_what, mark })).await?;
         self.terminal_since = Some(books.now());
         Ok(())
     }
@@ -103,8 +102,7 @@ impl Devices {
 
     /// No money moved, and whoever asked is told why.
     pub(crate) async fn store_no(&mut self, books: &mut Books, reason: Reason) -> Result<TillReply, TillError> {
-        let records = books.decide(&Input::TerminalRefused { reason: reason.to_string() })?;
-        books.commit(Changes::of(records)).await?;
+        books.record(&Input::TerminalRefused { reason: reason.to_string() }).await?;
         self.terminal_since = None;
         if !books.owes() {
             // Otherwise the receipt still waits for its fiscal device.

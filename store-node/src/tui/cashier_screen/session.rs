@@ -77,7 +77,6 @@ pub(super) struct Session {
     /// When the scan was sent whose line the next frame shows first.
     scan_shown_next: Option<Instant>,
     views_ended: bool,
-    shop: Arc<Shop>,
     began: Instant,
     /// When the till asked something last.
     asked_at: Option<Instant>,
@@ -108,7 +107,6 @@ impl Session {
             drawn_at: None,
             scan_shown_next: None,
             views_ended: false,
-            shop: Arc::default(),
             began: Instant::now(),
             asked_at: None,
         }
@@ -187,7 +185,7 @@ impl Session {
     /// A wish that came before the terminal listened was not heard.
     fn ring_again(&mut self) {
         let view = self.view();
-        if self.screen.cancels() && self.screen.stage(&view) == (Stage::Terminal { lost: false }) {
+        if self.screen.cancelling && self.screen.stage(&view) == (Stage::Terminal { lost: false }) {
             self.wires.options.cancel.ask();
         }
     }
@@ -195,9 +193,8 @@ impl Session {
     fn look_at_shop(&mut self) {
         let options = &self.wires.options;
         let (bindings, quick_keys, cash) = ((options.bindings)(), (options.quick_keys)(), (options.cash)());
-        if !self.shop.is_of(&bindings, &quick_keys, &cash) {
-            self.shop = Arc::new(Shop::new(bindings, quick_keys, cash));
-            self.screen.set_shop(self.shop.clone());
+        if !self.screen.shop.is_of(&bindings, &quick_keys, &cash) {
+            self.screen.set_shop(Arc::new(Shop::new(bindings, quick_keys, cash)));
         }
     }
 

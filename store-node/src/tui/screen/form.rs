@@ -306,8 +306,7 @@ impl Screen {
     /// Codes of goods, receipts and cards may be scanned where they are asked for; money and reasons may not.
     pub(super) fn scan_on_form(&mut self, data: String) -> Option<Action> {
         let Page::Form(form) = &mut self.page else { return None };
-        let scannable = form.fields.get_mut(form.at).filter(|field| field.kind == FieldKind::Code);
-        let (Some(field), false) = (scannable, matches!(form.kind, FormKind::Settle { .. })) else {
+        let Some(field) = form.fields.get_mut(form.at).filter(|field| field.kind == FieldKind::Code) else {
             if let (FormKind::Gift { .. }, Some(field)) = (form.kind, form.fields.first_mut()) {
                 field.value.set(&data);
                 return None;
@@ -344,11 +343,7 @@ impl Screen {
         match step {
             Step::Stay | Step::Away => None,
             Step::Bell => Some(Action::Bell),
-            Step::Bad(code) => match code {
-                "bad_percent" => self.refuse("bad_percent", None),
-                "bad_quantity" => self.refuse("bad_quantity", None),
-                _ => self.refuse("bad_amount", None),
-            },
+            Step::Bad(code) => self.refuse(code, None),
             Step::Done(command) => command.and_then(|command| self.send_by_hand(command)),
         }
     }

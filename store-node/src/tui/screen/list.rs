@@ -77,8 +77,7 @@ impl Screen {
                 None => return Some(Action::Bell),
             },
         };
-        let choices = list.choices.clone();
-        match choices {
+        match list.choices.clone() {
             Choices::Parked(parked) => {
                 let parked = parked.get(row).map(|parked| parked.uid);
                 self.page = Page::Base;
@@ -96,9 +95,7 @@ impl Screen {
                 let line = view.lines.iter().filter(|line| !line.voided).nth(row).map(|line| line.line);
                 // A digit alone must not move money: it goes to the row, Enter takes it out.
                 if key.code != KeyCode::Enter {
-                    if let Page::List(list) = &mut self.page {
-                        list.at = row;
-                    }
+                    list.at = row;
                     return None;
                 }
                 self.page = Page::Base;

@@ -5,6 +5,7 @@ use messages::v1::receipt::ReceiptLine;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 
+use super::list::moved;
 use super::{Action, Count, FormKind, Menu, Page, Question, Screen};
 use crate::tui::actions::{Act, On};
 use crate::tui::entry::Keyed;
@@ -12,9 +13,6 @@ use crate::tui::shop::Spoken;
 
 /// "999999.999" is more than anybody sends with a scan.
 const QUANTITY_CHARS_MAX: usize = 10;
-
-/// Lines that PgUp and PgDn go by.
-const PAGE_LINES: isize = 8;
 
 impl Screen {
     pub(super) fn key_on_sale(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
@@ -47,9 +45,8 @@ impl Screen {
         // A marking code may have a star in it, but never so near to its beginning.
         let near = data.split_once('*').is_some_and(|(before, _)| before.len() <= QUANTITY_CHARS_MAX);
         let command = match Keyed::read(&data) {
-            _ if !near => TillCommand::Scan { data, quantity: None },
-            Keyed::Code { data, quantity } => TillCommand::Scan { data, quantity },
-            Keyed::Quantity(_) | Keyed::BadQuantity => TillCommand::Scan { data, quantity: None },
+            Keyed::Code { data, quantity } if near => TillCommand::Scan { data, quantity },
+            _ => TillCommand::Scan { data, quantity: None },
         };
         self.send_scanned(command)
     }
@@ -199,24 +196,14 @@ impl Screen {
     }
 
     fn move_selection(&mut self, view: &TillView, code: KeyCode) {
-        let last = view.lines.len() as isize - 1;
-        let now = self
-            .selected
-            .and_then(|selected| view.lines.iter().position(|line| line.line == selected))
-            .map_or(last, |index| index as isize);
-        let to = match code {
-            // The first press shows where the selection is.
-            KeyCode::Up if self.selected.is_none() => now,
-            KeyCode::Up => now - 1,
-            KeyCode::Down => now + 1,
-            KeyCode::PageUp => now - PAGE_LINES,
-            KeyCode::PageDown => now + PAGE_LINES,
-            KeyCode::Home => 0,
-            KeyCode::End => last,
-            _ => return,
-        };
-        let to = usize::try_from(to.min(last).max(0)).unwrap_or(0);
-        self.selected = view.lines.get(to).map(|line| line.line);
+        let selected = view.lines.iter().position(|line| Some(line.line) == self.selected);
+        let at = selected.unwrap_or(view.lines.len().saturating_sub(1));
+        // The first press only shows where the selection is.
+        let to =
+            if code == KeyCode::Up && self.selected.is_none() { Some(at) } else { moved(at, view.lines.len(), code) };
+        if let Some(to) = to {
+            self.selected = view.lines.get(to).map(|line| line.line);
+        }
     }
 }
 
