@@ -11,20 +11,20 @@ pub mod mark;
 
 use elements::Elements;
 
-/// What the text is by its form.
+/// What kind of code the text is, judging by its format alone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reading {
     /// A trade item number with a correct check digit, in the form of [`identity`].
     Gtin(String),
     /// The form of a trade item number, but its last digit should have been `expected`.
     BadCheckDigit { expected: char },
-    /// GS1 element strings: a number, a weight, a date and so on, each behind its identifier.
+    /// GS1 element strings: a number, a weight, a date and so on, each after its identifier.
     Elements(Elements),
     /// Anything else: a code, an item's number on the scales, a card.
     Text,
 }
 
-/// One input, without the scanner's decoration.
+/// One input, without the scanner's prefix and suffix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scanned {
     /// The data, which the catalogue may contain verbatim.
@@ -33,7 +33,7 @@ pub struct Scanned {
 }
 
 impl Scanned {
-    /// Read `raw`, with or without an AIM identifier (`]E0`) before it and a line end behind it.
+    /// Parses `raw`, which may begin with an AIM identifier (`]E0`) and end with a line break.
     pub fn parse(raw: &str) -> Scanned {
         let raw = mark::with_real_separators(raw.trim_matches(['\r', '\n', ' ']));
         let (symbology, text) = split_aim(&raw);

@@ -1,5 +1,5 @@
-//! Scarce things that a receipt takes before its money: marked units, points, gift cards and customers' money; later
-//! seats and restaurant checks.
+//! Scarce things that a receipt reserves before it is paid: marked units, points, gift cards and customers' money;
+//! later seats and restaurant checks.
 //!
 //! One protocol for all: `claim → extend → pin → confirm | release`. The owner of the thing grants a claim for a while;
 //! the payment extends it; once the fiscal device is asked it is pinned and does not lapse; the closed receipt confirms
@@ -33,7 +33,7 @@ impl ClaimKind {
         self != ClaimKind::Mark
     }
 
-    /// The word in tables and messages.
+    /// Its name in tables and messages.
     pub fn name(self) -> &'static str {
         word_of(&self)
     }

@@ -17,7 +17,7 @@ pub struct FiscalCode {
     pub number: u32,
     pub sign: String,
     pub total: Money,
-    /// Of the document. Older records are without it.
+    /// The date of the document; missing in older records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub day: Option<NaiveDate>,
 }

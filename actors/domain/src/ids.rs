@@ -6,7 +6,7 @@ use derive_more::Display;
 use serde::{Deserialize, Deserializer, Serialize};
 use uuid::Uuid;
 
-/// Longest code of a store, in bytes: it stands on screens, receipts and in file names.
+/// Longest store code, in bytes: it appears on screens, on receipts and in file names.
 pub const STORE_CODE_BYTES_MAX: usize = 40;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -17,7 +17,7 @@ pub struct BadId {
     expected: &'static str,
 }
 
-/// The short code by which people call a store ("S0012", "United Kingdom").
+/// The short code of a store ("S0012", "United Kingdom").
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Display)]
 pub struct StoreId(String);
 
@@ -69,7 +69,7 @@ pub struct TillAddress {
     pub till: TillId,
 }
 
-/// A receipt, wherever it goes: UUIDv7, given when the receipt opens.
+/// The chain-wide id of a receipt: a UUIDv7, assigned when the receipt opens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display)]
 #[serde(transparent)]
 pub struct ReceiptId(pub Uuid);

@@ -14,7 +14,7 @@ pub const DISCOUNTS_MAX: usize = 100;
 /// Most tenders of one receipt: what a fiscal receipt can list.
 pub const TENDERS_MAX: usize = 16;
 
-/// Return a sentence about a field that says what is not allowed.
+/// Fails with `sentence`, which names the field and what is wrong with it, unless `is_right`.
 pub fn ensure(is_right: bool, sentence: impl FnOnce() -> String) -> Result<(), String> {
     if is_right { Ok(()) } else { Err(sentence()) }
 }

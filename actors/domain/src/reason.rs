@@ -1,4 +1,4 @@
-//! Why a device or a line does not work: a kind that screens translate for the cashier, and the driver's own sentence.
+//! Why a device or a connection does not work: a kind that screens translate, and the driver's own message.
 
 use derive_more::Display;
 use serde::de::IntoDeserializer;

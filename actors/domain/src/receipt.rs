@@ -16,7 +16,7 @@
 //! - R-9 A customer account is asked for something only after the number of the operation is in the history.
 //! - R-10 What burned points take off is part of the lines' discounts; lines do not change while it is there.
 //! - R-12 Change that the customer takes in points is a line of its own, added with the payment that leaves the change.
-//! - R-11 What an account gave is in the closed receipt, or is given back.
+//! - R-11 Every approved account debit is in the closed receipt, or is released.
 //! - R-5 The device's state before fiscalisation is in the receipt's history before the device is asked for anything.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! Why a rule says no: a stable code by which screens translate and scripts expect, and a sentence for the cashier.
+//! Why a rule refuses: a stable code, which screens translate and scripts check, and a message for the cashier.
 
 use serde::{Deserialize, Serialize};
 
@@ -247,7 +247,7 @@ pub enum Refusal {
     Fiscal(Reason),
 }
 
-/// Values of a refusal, for screens that say it in another language.
+/// The values in a refusal, for screens that translate it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Facts {

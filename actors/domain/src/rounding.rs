@@ -53,7 +53,7 @@ pub enum Direction {
     Nearest,
 }
 
-/// How sums are rounded that are paid in cash: to whole multiples of `to`.
+/// Cash payments are rounded to multiples of `to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CashRounding {
     pub to: Money,
@@ -61,7 +61,7 @@ pub struct CashRounding {
 }
 
 impl CashRounding {
-    /// What is paid in cash for `sum`, which is not below zero. A sum that would vanish stays as it is.
+    /// The cash due for `sum`, which must not be negative. A sum that would round to zero is not rounded.
     pub fn of(self, sum: Money) -> Money {
         let (minor, to) = (sum.minor(), self.to.minor());
         if to <= 1 {

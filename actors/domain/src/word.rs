@@ -1,4 +1,4 @@
-//! The word that serde writes for a variant: by it journals, settings, scripts and screens know the variant.
+//! The name that serde gives a variant, which identifies it in journals, settings, scripts and screens.
 
 use serde::Serialize;
 

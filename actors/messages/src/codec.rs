@@ -20,7 +20,7 @@ pub enum BodyError {
 /// If the value cannot be written as MessagePack, which no type of [`crate::v1`] does.
 pub fn to_body<T: Serialize>(value: &T) -> Vec<u8> {
     thread_local! {
-        /// Grown once, so that a receipt is copied once and not at every doubling.
+        /// Reused, so that a receipt is copied once instead of every time the buffer grows.
         static PAGE: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
     }
     PAGE.with_borrow_mut(|page| {

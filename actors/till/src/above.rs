@@ -1,4 +1,4 @@
-//! Questions to the node above, which may not be there.
+//! Requests to the node above, which may be unreachable.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use runtime::reference::ActorRef;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// None: there is nobody, nobody answers in time, or the answer cannot be read.
+/// `None` if there is no node above, it does not answer in time, or its answer cannot be decoded.
 pub(crate) async fn ask<A: DeserializeOwned>(
     above: Option<&ActorRef<AskAbove>>,
     type_id: u32,
@@ -17,10 +17,10 @@ pub(crate) async fn ask<A: DeserializeOwned>(
 ) -> Option<A> {
     match above?.ask_within(within, AskAbove { type_id, body: to_body(question) }).await {
         Ok(Ok(body)) => from_body(&body)
-            .inspect_err(|error| tracing::error!(type_id, %error, "what the node above answers cannot be read"))
+            .inspect_err(|error| tracing::error!(type_id, %error, "cannot decode the answer from the node above"))
             .ok(),
         Ok(Err(reason)) => {
-            tracing::debug!(type_id, %reason, "nobody above answers");
+            tracing::debug!(type_id, %reason, "a request to the node above failed");
             None
         }
         Err(_) => None,

@@ -1,10 +1,11 @@
-//! Customers' accounts as a till uses them: who it is, may so much be taken, give it back, and what closed receipts did.
+//! Customer accounts at the till: identification, authorisation, releasing holds, and reporting closed receipts.
 //!
-//! `identify` asks who the customer is while goods are scanned; `authorise` asks for an amount and waits a moment for the
-//! answer; `release` gives back what was not used until the store has heard it; `witness` tells the store what closed
-//! receipts did, so that a store that lost its books gets them back. `points` are the rules of programmes, for one receipt.
+//! `identify` looks the customer up while goods are scanned; `authorise` requests an amount and waits briefly for the
+//! answer; `release` releases unused holds, retrying until the store confirms; `witness` reports the operations of
+//! closed receipts, so that a store can rebuild lost books; `points` applies the loyalty rules to one receipt.
 //!
-//! An authorisation whose answer was lost is never guessed about: it is given back, and the cashier takes another payment.
+//! If the answer to an authorisation is lost, the till does not guess: it releases the hold, and the cashier takes
+//! another payment.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -37,30 +38,30 @@ pub(crate) use settles::{put_back_left, refund_to_account, settle, settles, sett
 pub(crate) use witness::Told;
 use witness::Witness;
 
-/// The currency in which gift cards and accounts of money are kept, by its number in ISO 4217.
+/// ISO 4217 number of the currency of gift cards and money accounts.
 const MONEY_ASSET: u32 = 643;
-/// How often the till looks whether something is to be told to the store: a line that came up is noticed so soon.
+/// How often the till checks for something to send to the store, and so how soon it notices a restored connection.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 /// A customer at the counter waits this long for the answer about an account.
 const COUNTER_DEADLINE: Duration = Duration::from_secs(3);
-/// A question about accounts that nobody at the counter waits for.
+/// Deadline for account requests that nobody at the counter waits for.
 const BACKGROUND_DEADLINE: Duration = Duration::from_secs(5);
 
-/// Look whether something about accounts is to be told to the store.
+/// Check whether any account requests are waiting to be sent to the store.
 ///
 /// Sender: the till itself. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
 pub(crate) struct LookAtAccounts;
 
-/// What the till knows of customers' accounts, and asks about them beside its commands.
+/// What the till knows about customer accounts, and the state of its background requests.
 #[derive(Default)]
 pub(crate) struct Accounts {
-    /// What the store said of a customer, with the number that was asked.
+    /// The number that was looked up, and the store's answer.
     customer: Option<(String, Identified)>,
-    /// None while the till plays shop: then there is nobody to tell.
+    /// `None` in training, where nothing is sent.
     scope: Option<Scope<Till>>,
-    /// The number that is being asked.
+    /// The number that is being looked up.
     identifying: Rc<RefCell<Option<String>>>,
     releasing: Rc<Cell<bool>>,
     witness: Witness,
@@ -75,7 +76,7 @@ impl Accounts {
         }
     }
 
-    /// Whom to ask from a task beside the till, and the till's own address.
+    /// The scope in which to spawn a background request, and the node to send it to.
     fn beside(&self, books: &Books) -> Option<(Scope<Till>, ActorRef<AskAbove>)> {
         Some((self.scope.clone()?, books.above.clone()?))
     }
@@ -87,7 +88,7 @@ impl Accounts {
     }
 }
 
-/// The version of each programme that counts today.
+/// The version of each programme that is in force today.
 fn programmes(books: &Books) -> Vec<Programme> {
     let Ok(day) = books.shift().map(|shift| shift.business_day) else { return Vec::new() };
     let loyalty = books.section::<Loyalty>();

@@ -1,4 +1,4 @@
-//! The till's books: where it stands, its open receipt, and the one road by which anything in them changes.
+//! The till's books: its state, its open receipt, and the commit through which every change goes.
 
 use std::sync::Arc;
 
@@ -26,27 +26,26 @@ use crate::desk::{Desk, Record, SignedOn};
 use crate::settings::{SagaStep, TillPorts, TillSettings};
 use crate::store::{self, Changes, CommitError, Standing};
 
-/// Clocks are corrected by minutes; a clock that is further back is wrong.
+/// Clock corrections amount to minutes; a clock that is further behind than this is wrong.
 const CLOCK_BACK_MAX_MS: i64 = 10 * 60 * 1000;
 
-/// What is written down, with what the till writes by and looks things up in.
+/// The stored state, with the database, catalogue and clock that the till works with.
 pub struct Books {
     standing: Standing,
     receipt: Option<Receipt>,
-    /// The next receipt's: what is claimed before its first line is claimed by it.
+    /// The id of the next receipt; claims made before its first line use it.
     next_uid: ReceiptId,
     commits: u64,
     outbox_bell: Option<Bell>,
-    /// Receipts that were put aside.
+    /// The number of parked receipts.
     pub(crate) parked: u32,
-    /// The right that the command at hand lacks: the dialogue asks a supervisor for it.
+    /// The right that the current command lacks; the dialogue asks a supervisor for it.
     pub(crate) lacks: Option<Asked>,
     pub(crate) settings: TillSettings,
     pub(crate) database: Database,
     pub(crate) catalogue: Catalogue,
     pub(crate) clock: Clock,
     pub(crate) disk: Disk,
-    /// The node above.
     pub(crate) above: Option<ActorRef<AskAbove>>,
 }
 
@@ -72,7 +71,7 @@ impl Books {
         Ok(books)
     }
 
-    /// The database holds something else now: documents were put back into it.
+    /// Reloads the state after lost documents were restored into the database.
     pub(crate) async fn read_again(&mut self) -> Result<(), DbErr> {
         (self.standing, self.receipt) = store::load(&self.database.writer).await?;
         self.count_parked().await
@@ -88,7 +87,7 @@ impl Books {
         self.receipt.as_ref()
     }
 
-    /// Of the open receipt, or of the next one.
+    /// The id of the open receipt, or of the next one.
     pub fn uid(&self) -> ReceiptId {
         self.receipt.as_ref().map_or(self.next_uid, |receipt| receipt.opening().uid)
     }
@@ -109,7 +108,7 @@ impl Books {
         self.commits
     }
 
-    /// Something was begun with the device and not finished.
+    /// Whether an operation on the fiscal device or a terminal is unfinished.
     pub(crate) fn owes(&self) -> bool {
         self.desk().begun.is_some() || self.receipt.as_ref().is_some_and(Receipt::is_unfinished)
     }
@@ -131,7 +130,7 @@ impl Books {
         self.receipt.as_ref().map_or(self.desk().kind, |receipt| receipt.opening().kind)
     }
 
-    /// A section of the settings as it holds in this store.
+    /// A section of the settings as it applies to this store.
     pub(crate) fn section<S: Section>(&self) -> Arc<S> {
         self.catalogue.section(&self.settings.store)
     }
@@ -151,7 +150,7 @@ impl Books {
         self.disk_has_room()
     }
 
-    /// The clock must not be before what is written: a till whose clock lies stops, before its papers lie too.
+    /// Refuses if the clock is behind the journal, so that no document gets a wrong time.
     pub(crate) fn clock_is_right(&self) -> Result<(), TillError> {
         let now = self.now();
         let Some(last) = self.standing.latest_ms.filter(|last| now.timestamp_millis() + CLOCK_BACK_MAX_MS < *last)
@@ -163,7 +162,7 @@ impl Books {
         Err(refused(Refusal::ClockSetBack { now: text(now), last: last.map(text).unwrap_or_default() }))
     }
 
-    /// Near the end of the disk no receipt is begun; the one at hand finds room for its end.
+    /// On a nearly full disk no new receipt is opened; the open one still has room to finish.
     fn disk_has_room(&self) -> Result<(), TillError> {
         match self.disk.room() {
             Room::None { percent } if self.receipt.is_none() => Err(refused(Refusal::DiskFull { percent })),
@@ -171,14 +170,14 @@ impl Books {
         }
     }
 
-    /// What the open receipt says to `input`, as records.
+    /// The records that `input` produces on the open receipt. Commits nothing.
     pub fn decide(&self, input: &Input) -> Result<Vec<Record>, TillError> {
         let receipt = self.receipt.as_ref().ok_or_else(|| refused(Refusal::NoReceipt))?;
         let events = receipt.decide(input).map_err(refused)?;
         Ok(events.into_iter().map(Record::Receipt).collect())
     }
 
-    /// What adds these lines; the first ones open the receipt.
+    /// The records that add these lines, opening a receipt if there is none.
     pub fn adding(&self, lines: Vec<NewLine>) -> Result<Vec<Record>, TillError> {
         let input = Input::Add(lines);
         if self.receipt.is_some() {
@@ -216,7 +215,7 @@ impl Books {
             operator,
             at: self.now(),
             vat_rounding: tax.vat_rounding,
-            // What comes back of a sale is what was paid for it.
+            // A return refunds what was paid, which already includes VAT.
             price_vat: if of.is_some() { PriceVat::Included } else { tax.price_vat },
             of,
             of_fiscal: self.desk().fiscal_code.clone().filter(|_| kind == ReceiptKind::Return && of.is_none()),
@@ -238,7 +237,7 @@ impl Books {
         if changes.records.is_empty() { Ok(()) } else { self.commit(changes).await }
     }
 
-    /// Commit and apply: the only road by which anything changes. What was decided stands in `changes`.
+    /// Commits `changes`, then applies them. Every change of state goes through here.
     pub(crate) async fn commit(&mut self, changes: Changes) -> Result<(), TillError> {
         let at = self.now();
         let mut head = self.standing.head;
@@ -249,7 +248,7 @@ impl Books {
             .collect();
         let (mut next, opened) = self.after(head, &entries, &changes.records);
         let trusted = changes.records.iter().any(|record| matches!(record, Record::ClockTrusted { .. }));
-        // Entries of a clock that was set back do not make it right.
+        // Entries written while the clock is behind must not lower the latest time.
         next.latest_ms = next.latest_ms.filter(|_| !trusted).max(Some(at.timestamp_millis()));
         let moved = next.desk != self.standing.desk || next.receipt_from != self.standing.receipt_from;
         let standing = moved.then_some(&next);
@@ -260,7 +259,7 @@ impl Books {
                 return Err(TillError::NotStored { reason: store::sentence(&error) });
             }
             Err(CommitError::Unknown(error)) => {
-                // Caught by the host, which builds the next till from what the database really holds.
+                // The host catches the panic and rebuilds the till from what the database really holds.
                 panic!("TL-5: it is not known whether a commit was stored: {error}");
             }
         }
@@ -282,7 +281,7 @@ impl Books {
         Ok(())
     }
 
-    /// Where the till stands after `records`, and the receipt if one opens with them.
+    /// The till's state after `records`, and the receipt that they open, if any.
     fn after(&self, head: Head, entries: &[Entry], records: &[Record]) -> (Standing, Option<Receipt>) {
         let mut next = Standing { head, ..self.standing.clone() };
         let mut opened: Option<Receipt> = None;

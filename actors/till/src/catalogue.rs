@@ -1,11 +1,11 @@
 //! The till's own copy of the catalogue: what a scan, a code or a name means, and who may sign on.
 //!
-//! It lives in a SQLite file of its own, so that loading a million rows never holds the writer of money. Reads see the last
-//! committed version and never wait for a load. Nothing here is made at the till: a lost file is loaded again.
+//! It has its own SQLite file, so that loading a million rows never blocks the writing of receipts. Reads see the last
+//! committed version and never wait for a load. Nothing in it originates at the till: a lost file is downloaded again.
 //!
-//! An input is looked for in this order, the first that knows it wins: barcode of an item, code of an item, number by which
-//! scales know an item, in-store label. A number that fails its check digit is refused only when none of them has it word
-//! for word, because catalogues carry misprints that scanners read.
+//! An input is looked up in this order, and the first match wins: barcode, item code, PLU, in-store label. A number
+//! with a wrong check digit is refused only if nothing matches it exactly, because catalogues contain misprinted codes
+//! that scanners do read.
 
 mod items;
 mod mending;
@@ -33,33 +33,33 @@ use settings::Settings;
 
 pub use sink::CatalogueSink;
 
-/// A label counts at least a gram: a sum too small for that was still paid for.
+/// A label counts as at least a gram, even if its sum buys less.
 const QUANTITY_MIN: Quantity = Quantity::from_thousandths(1);
-/// A lost commit is offered again by the link, so a power cut may cost the last one; a torn file may not. 64 MiB of log
-/// let the pages that a load touches again and again reach the file once.
+/// A power cut may lose the last commit, which the link delivers again, but must not corrupt the file. With a 64 MiB
+/// log, pages that a load touches repeatedly are written to the file only once.
 const SETTINGS: &str =
     "PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 16384; PRAGMA journal_size_limit = 67108864";
 
-/// How this program lays rows out in the file. What lies there by another number is loaded again from the beginning, and sold
-/// from meanwhile.
+/// Version of the row layout. Datasets stored in another layout are reloaded from scratch; the till sells from the old
+/// rows meanwhile.
 const LAYOUT: i64 = 1;
 
 /// What an input turned out to be.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Found {
-    /// An item; how much of it is for the cashier or the scale to say.
+    /// An item; the cashier or the scale supplies the quantity.
     Item(Item),
     /// A label with a weight.
     Weighed {
         item: Item,
         quantity: Quantity,
     },
-    /// A label with a sum: the sum stands, the quantity follows from it.
+    /// A label with a sum: the sum is final, and the quantity is derived from it.
     Priced {
         item: Item,
         amount: Money,
         quantity: Quantity,
-        /// At which the label was printed; nothing: at none that is known.
+        /// The unit price at which the label was printed; `None` if no known price matches.
         price: Option<Money>,
     },
     /// A label with a number of pieces.
@@ -94,7 +94,7 @@ struct Shared {
 }
 
 impl Catalogue {
-    /// Open, or make, the file. One process opens it once.
+    /// Opens or creates the file. Call it once per process.
     pub async fn open(file: &Path) -> Result<Catalogue, DbErr> {
         let database = Database::open_sqlite::<CatalogueMigrator>(file).await?;
         database.writer.execute_unprepared(SETTINGS).await?;
@@ -125,7 +125,7 @@ impl Catalogue {
         self.shared.database.clone().close().await
     }
 
-    /// What a scanner or a keyboard sent.
+    /// Looks up what was scanned or typed.
     pub async fn find(&self, scanned: &str) -> Result<Found, DbErr> {
         let Scanned { text, reading } = Scanned::parse(scanned);
         if text.is_empty() {
@@ -152,7 +152,7 @@ impl Catalogue {
         rows::item(self.reader(), [(rows::CODE, &code.0); rows::WAYS]).await
     }
 
-    /// What a cashier may mean by a few letters or digits: first what begins with it as a code, then what is called so.
+    /// Items that match a few letters or digits: first by code prefix, then by name.
     pub async fn search(&self, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
         let text = text.trim();
         if text.is_empty() {
@@ -167,13 +167,13 @@ impl Catalogue {
         Ok(items)
     }
 
-    /// A section of the till's settings: that of the store, or the chain's, or as it is by default.
+    /// A section of the till settings: the store's own, else the chain's, else the default.
     pub fn section<S: Section>(&self, store: &StoreId) -> Arc<S> {
         let settings = self.shared.settings.read().unwrap_or_else(PoisonError::into_inner).clone();
         settings.section(store)
     }
 
-    /// By barcode, by code, by the number of the scales.
+    /// Looks up by barcode, then by code, then by PLU.
     async fn known(&self, text: &str, barcode: &str) -> Result<Option<Item>, DbErr> {
         let plu = text.parse::<u32>().map_or_else(|_| text.to_owned(), |plu| plu.to_string());
         rows::item(self.reader(), [(rows::BARCODE, barcode), (rows::CODE, text), (rows::PLU, &plu)]).await
@@ -208,12 +208,12 @@ impl Catalogue {
             Label::Weight { quantity, .. } if quantity.is_positive() => Found::Weighed { item, quantity },
             Label::Pieces { quantity, .. } if quantity.is_positive() => Found::Pieces { item, quantity },
             Label::Price { amount, .. } if amount.is_positive() => priced(item, amount, None),
-            // A label that says "nothing" was printed to be weighed or counted at the till.
+            // A label with a value of zero is for goods that are weighed or counted at the till.
             _ => Found::Item(item),
         })
     }
 
-    /// The item with this number on a label: what scales call it, or its code, with the padding zeros or without.
+    /// The item that a label's number refers to: by PLU, or by code with or without leading zeros.
     async fn labelled(&self, number: &str) -> Result<Option<Item>, DbErr> {
         let short = number.trim_start_matches('0');
         if short.is_empty() {
@@ -245,7 +245,7 @@ impl Shared {
     }
 }
 
-/// A label with a sum: the sum stays, and its weight is that of the price at which it was printed.
+/// A label with a sum: the sum is final, and the weight follows from the price at which the label was printed.
 fn priced(item: Item, amount: Money, printed: Option<Quantity>) -> Found {
     let prices = std::iter::once(item.price).chain(item.past_prices.iter().map(|past| past.price));
     let price = rounding::printed_price(amount, printed, item.unit == Unit::Piece, prices);

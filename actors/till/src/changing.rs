@@ -1,4 +1,4 @@
-//! What a cashier changes about the lines of the open receipt, within the limits of the role.
+//! Changes to the lines of the open receipt, within the limits of the cashier's role.
 
 use domain::barcode::mark::UnitCode;
 use domain::money::Money;
@@ -11,7 +11,7 @@ use crate::books::{Books, refused};
 use crate::dialogue::{Answers, Dialogue};
 use crate::store::Changes;
 
-/// Change something about the lines; the cashier then looks at `line`.
+/// Applies `input` and makes `line` the current line.
 pub(crate) async fn change(
     books: &mut Books,
     dialogue: &mut Dialogue,
@@ -19,7 +19,7 @@ pub(crate) async fn change(
     input: Input,
 ) -> Result<TillReply, TillError> {
     books.may_sell()?;
-    // What cannot be done is refused before anybody is asked for anything.
+    // Refuse an invalid change before prompting anybody.
     let after = books.after_input(&input)?;
     if let (Input::Void { .. }, Some(receipt)) = (&input, books.receipt()) {
         has_the_unit(receipt, line, &dialogue.answers)?;
@@ -33,7 +33,7 @@ pub(crate) async fn change(
     Ok(dialogue.at_line(books, Some(line)))
 }
 
-/// A marked unit is voided by its own code.
+/// Voiding a marked unit requires scanning its code.
 fn has_the_unit(receipt: &Receipt, line: u32, answers: &Answers) -> Result<(), TillError> {
     let voided = receipt.live_lines().find(|live| live.number == line);
     let Some((name, mark)) = voided.and_then(|line| Some((line.name.clone(), line.traits.mark.as_ref()?))) else {
@@ -46,14 +46,14 @@ fn has_the_unit(receipt: &Receipt, line: u32, answers: &Answers) -> Result<(), T
     }
 }
 
-/// What a cashier must be allowed for `input`, which makes `after` of the receipt.
+/// The permission needed for `input`, which turns the receipt into `after`.
 fn needs(before: Option<&Receipt>, after: &Receipt, input: &Input) -> Option<Asked> {
     match input {
-        // Less of a line is a void by another name; more of it is none.
+        // Reducing a quantity counts as a void; increasing it does not.
         Input::ChangeQuantity { .. } if before.map_or(Money::ZERO, Receipt::voids) == after.voids() => None,
         Input::ChangeQuantity { .. } | Input::Void { .. } => Some(Asked::Voids { sum: after.voids() }),
         Input::Discount(Discount { line, by, .. }) => {
-            // Small discounts on top of each other are a large one.
+            // Stacked discounts count together against the limit.
             let all = DiscountBy::Amount(after.discount());
             let all = hundredths_of(all, after.discount() + after.discountable(None));
             let this = before.map_or(0, |before| hundredths_of(*by, before.discountable(*line)));

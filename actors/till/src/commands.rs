@@ -1,4 +1,4 @@
-//! What is done with a command: may it begin, does it answer something, and which part of the till does it.
+//! Dispatches commands: checks that one may start, whether it answers a prompt, and which part of the till handles it.
 
 use domain::receipt::{Discount, Input, Receipt};
 use domain::refusal::Refusal;
@@ -45,7 +45,7 @@ impl Till {
         }
     }
 
-    /// While the device or a terminal owes an answer, only finishing and giving up are allowed.
+    /// While the fiscal device or a terminal has not answered, only finishing and cancelling are allowed.
     fn may_begin(&self, command: &TillCommand) -> Result<(), TillError> {
         let answers =
             matches!(command, TillCommand::Approve { .. } | TillCommand::Decline) && self.dialogue.asks().is_some();
@@ -135,7 +135,7 @@ impl Till {
             match self.participants.lines_changed(&mut self.books).await {
                 Ok(false) => {}
                 Ok(true) => reply.due = self.books.receipt().map(Receipt::due),
-                // What was asked is done.
+                // The command itself has succeeded.
                 Err(error) => reply.notes.push(error.to_string()),
             }
         }

@@ -1,4 +1,4 @@
-//! What stands on the till's counter: its fiscal device, terminals, scale and printer, and why the till waits for them.
+//! The till's devices (fiscal device, terminals, scale and printer), and why the till is waiting for them.
 
 use chrono::{DateTime, FixedOffset};
 use devices::fiscal::{FiscalDevice, FiscalError};
@@ -25,7 +25,7 @@ pub(crate) mod terminal;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Trouble {
     pub(crate) reason: Reason,
-    /// The device holds what this till did not ask for; only a person can tell.
+    /// The device recorded something that this till did not request; a person must resolve it.
     pub(crate) conflict: bool,
     pub(crate) since: DateTime<FixedOffset>,
 }
@@ -34,9 +34,9 @@ pub(crate) struct Devices {
     pub(crate) fiscal: Box<dyn FiscalDevice>,
     card_terminal: Option<Box<dyn PaymentTerminal>>,
     qr_terminal: Option<Box<dyn PaymentTerminal>>,
-    /// Rings when the cashier wants a terminal to stop.
+    /// Signalled when the cashier wants a terminal to stop.
     pub(crate) cancel: Cancel,
-    /// Since when a terminal is at work.
+    /// When the current terminal request began.
     pub(crate) terminal_since: Option<DateTime<FixedOffset>>,
     scale: Option<Box<dyn Scale>>,
     printer: Option<Box<dyn ReceiptPrinter>>,
@@ -58,7 +58,7 @@ impl Devices {
         }
     }
 
-    /// What lies on the scale, without its wrapping.
+    /// The weight on the scale, less tare.
     pub(crate) async fn net_weight(&mut self, item: &Item, tare: Option<Quantity>) -> Result<Quantity, TillError> {
         let Some(scale) = &mut self.scale else {
             return Err(refused(Refusal::Scale(Reason::new(ReasonKind::NoneHere, "there is none at this till"))));
@@ -70,28 +70,28 @@ impl Devices {
         if !weight.stable {
             return Err(refused(Refusal::WeightUnstable));
         }
-        // What the cashier took off at the scale is the wrapping too.
+        // A tare set at the scale replaces the item's own.
         let wrapping = if weight.is_net { Quantity::ZERO } else { item.tare.unwrap_or(Quantity::ZERO) };
         let net = weight.mass - wrapping - tare.unwrap_or(Quantity::ZERO);
         if net.is_positive() { Ok(net) } else { Err(refused(Refusal::NoWeight)) }
     }
 
-    /// The fiscal device checks the code of a marked unit and keeps it for the receipt. One that cannot check, or is not there
-    /// now, stops nobody: it is given the code again with the receipt.
+    /// Has the fiscal device check the code of a marked unit and keep it for the receipt. If the device cannot check
+    /// codes or is offline, the sale continues: it gets the code again with the receipt.
     pub(crate) async fn check_mark(&mut self, books: &Books, code: &str) -> Result<(), TillError> {
         match self.fiscal.check_mark(fiscal::kind(books.next_kind()), code).await {
             Ok(check) if check.is_refused() => Err(refused(Refusal::MarkRefused)),
             Ok(_) => Ok(()),
             Err(error) => {
-                tracing::info!(till = %books.settings.till, %error, "the fiscal device does not check a unit");
+                tracing::info!(till = %books.settings.till, %error, "cannot check a marking code on the fiscal device");
                 Ok(())
             }
         }
     }
 
-    /// The till waits until the device works again; this is what whoever asked is told.
+    /// Makes the till wait until the device works again. Returns the error for the caller.
     pub(crate) fn wait(&mut self, books: &Books, reason: Reason) -> TillError {
-        tracing::warn!(till = %books.settings.till, %reason, "the till waits for its fiscal device");
+        tracing::warn!(till = %books.settings.till, %reason, "waiting for the fiscal device");
         self.trouble_is(books, &reason);
         TillError::Waiting { reason }
     }
@@ -117,9 +117,9 @@ impl Devices {
         }
     }
 
-    /// Stop for a supervisor. The journal gets it once, however often it is looked at.
+    /// Stops until a supervisor resolves the conflict. It is journalled once, however often it is detected.
     async fn conflict(&mut self, books: &mut Books, text: String) -> TillError {
-        tracing::error!(till = %books.settings.till, text, "the fiscal device holds what this till did not ask for");
+        tracing::error!(till = %books.settings.till, text, "the fiscal device's records differ from the till's");
         let known = self.trouble.as_ref().is_some_and(|trouble| trouble.conflict && trouble.reason.text == text);
         if !known {
             self.trouble = Some(Trouble { reason: text.as_str().into(), conflict: true, since: books.now() });
@@ -132,7 +132,7 @@ impl Devices {
     }
 }
 
-/// The device did nothing, and says why.
+/// The refusal for a request that the device did not carry out.
 pub(crate) fn device_says(error: FiscalError) -> TillError {
     refused(Refusal::Fiscal(error.into()))
 }

@@ -1,5 +1,5 @@
-//! What a till knows beside its open receipt: who is signed on, the shift, the next number, what the device was asked for.
-//! Pure: records in, state out. It is written whole with every commit, so a start reads one row.
+//! The till's state apart from the open receipt: the operator, the shift, the next number, the pending device
+//! operation. Pure: records in, state out. A commit that changes it writes all of it, so start-up reads one row.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +27,6 @@ pub enum Record {
         at: DateTime<FixedOffset>,
         break_: bool,
     },
-    /// A wrong PIN, and when.
     PinWrong {
         operator: OperatorNumber,
         at: DateTime<FixedOffset>,
@@ -38,26 +37,26 @@ pub enum Record {
     },
     Granted(Grant),
     GrantUsed(Grant),
-    /// The next receipt takes back goods of this sale.
+    /// The next receipt returns goods of this sale.
     FiscalCodeChosen {
         code: FiscalCode,
     },
-    /// A supervisor opened a shift although the clock was before the last entry: a clock that was ahead is right again.
+    /// A supervisor opened a shift although the clock was behind the last entry: it had been fast and was corrected.
     ClockTrusted {
         at: DateTime<FixedOffset>,
     },
-    /// The store has heard that this operation of an account is given back.
+    /// The store has confirmed the release of this account operation.
     ReleaseHeard {
         operation: Uuid,
     },
-    /// The store does not need to be told of operations of accounts before this business day.
+    /// The store no longer needs account operations from before this business day.
     OperationsKept {
         from: Option<NaiveDate>,
-        /// The furthest mark of the store's book that was seen.
+        /// The highest mark of the store's book seen so far.
         #[serde(default)]
         mark: u64,
     },
-    /// Something above answered about marked units.
+    /// The node above answered a request about marked units.
     MarksAnswered {
         at: DateTime<FixedOffset>,
     },
@@ -76,23 +75,23 @@ pub enum Record {
     KindChosen {
         kind: ReceiptKind,
     },
-    /// Something that was entered was refused: a code that cannot be read, a wrong PIN.
+    /// An input was refused, such as an unreadable code or a wrong PIN.
     InputRejected {
         data: String,
         code: String,
     },
-    /// The device is going to be asked for something that makes no receipt.
+    /// An operation other than a receipt is about to be sent to the fiscal device.
     DeviceBegun(Begun),
-    /// It did it. A drawer movement has no sign.
+    /// The device completed the operation. A cash movement has no sign.
     DeviceDone {
         at: DateTime<FixedOffset>,
         sign: Option<Sign>,
     },
-    /// It surely did not do it.
+    /// The device certainly did not perform the operation.
     DeviceGivenUp {
         reason: String,
     },
-    /// Documents that the till had lost are here again. `missing` receipts are known to the registrar only.
+    /// Documents that the till had lost were restored. `missing` receipts are known only to the fiscal device.
     TakenBack {
         documents: u64,
         missing: u64,
@@ -111,14 +110,13 @@ pub enum Record {
     DrawerOpened {
         reason: String,
     },
-    /// What the device holds is not what this till asked for; nothing goes on before a supervisor has looked.
+    /// The device's records differ from what this till requested; work stops until a supervisor has checked.
     FiscalConflict {
         text: String,
     },
 }
 
 impl Record {
-    /// What it says of the open receipt.
     pub(crate) fn event(&self) -> Option<&Event> {
         match self {
             Record::Receipt(event) => Some(event),
@@ -126,7 +124,7 @@ impl Record {
         }
     }
 
-    /// The word by which the journal lists it.
+    /// Its name in the journal.
     pub fn kind(&self) -> &'static str {
         match self {
             Record::Receipt(event) => event.name(),
@@ -142,18 +140,18 @@ pub struct SignedOn {
     pub name: String,
 }
 
-/// Something that the device does beside receipts.
+/// An operation of the fiscal device other than a receipt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Operation {
     OpenShift {
         operator: SignedOn,
         float: Money,
-        /// As the store has it. None: the day of the till's clock.
+        /// According to the store. `None`: the date of the till's clock.
         #[serde(default)]
         business_day: Option<NaiveDate>,
     },
-    /// Above zero into the drawer, below zero out of it.
+    /// Positive into the drawer, negative out of it.
     MoveCash {
         amount: Money,
         reason: String,
@@ -181,7 +179,7 @@ impl Operation {
     }
 }
 
-/// An operation with the device as it was before.
+/// An operation, and the state of the device before it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Begun {
     pub operation: Operation,
@@ -198,7 +196,7 @@ pub(crate) struct WrongPins {
     pub(crate) last: DateTime<FixedOffset>,
 }
 
-/// Operators whose wrong PINs are remembered; more are those of somebody who tries numbers.
+/// For how many operators wrong PINs are remembered; more than this means somebody is guessing numbers.
 const WRONG_PINS_KEPT_MAX: usize = 64;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -214,30 +212,30 @@ pub(crate) struct Desk {
     /// Since when, and whether it is a break.
     #[serde(default)]
     pub(crate) locked: Option<(DateTime<FixedOffset>, bool)>,
-    /// One for each right at most: an act may need several.
+    /// At most one per right; one action may need several.
     #[serde(default)]
     pub(crate) grants: Vec<Grant>,
     #[serde(default)]
     pub(crate) wrong_pins: BTreeMap<OperatorNumber, WrongPins>,
-    /// The sale of the next return.
+    /// The sale that the next return refers to.
     #[serde(default)]
     pub(crate) fiscal_code: Option<FiscalCode>,
     /// Returns without receipt of earlier shifts of this business day.
     #[serde(default)]
     pub(crate) blind_returns: Option<(NaiveDate, Money)>,
-    /// When something above last answered about marked units.
+    /// When the node above last answered about marked units.
     #[serde(default)]
     pub(crate) marks_answered: Option<DateTime<FixedOffset>>,
-    /// Operations of accounts that the store must hear to be given back, oldest first.
+    /// Account operations whose release the store has yet to confirm, oldest first.
     #[serde(default)]
     pub(crate) releases: Vec<Uuid>,
-    /// The first business day of whose operations the store wants to be told.
+    /// The first business day whose operations the store still needs.
     #[serde(default)]
     pub(crate) operations_from: Option<NaiveDate>,
-    /// The furthest mark of the store's book that was seen.
+    /// The highest mark of the store's book seen so far.
     #[serde(default)]
     pub(crate) store_mark: u64,
-    /// What each operator gave to accounts on the last business day on which anybody did.
+    /// What each operator credited to accounts, on the last business day with any credits.
     #[serde(default)]
     given: Option<(NaiveDate, BTreeMap<OperatorNumber, SoFar>)>,
 }
@@ -247,7 +245,7 @@ impl Desk {
         Desk { next_sequence: 1, ..Desk::default() }
     }
 
-    /// `receipt` is the receipt to which an event of a receipt belongs, as it was paid.
+    /// For a receipt event, `receipt` is the receipt it belongs to, as paid.
     pub(crate) fn apply(&mut self, record: &Record, receipt: Option<&Receipt>) {
         match record {
             Record::Receipt(event) => self.apply_event(event, receipt),
@@ -313,7 +311,7 @@ impl Desk {
         }
     }
 
-    /// What came back without a receipt on the business day of `shift`, in it and in the shifts before.
+    /// Total returns without a receipt on the business day of `shift`, including earlier shifts.
     pub(crate) fn blind_returns_of_day(&self, shift: &Shift) -> Money {
         let before = self.blind_returns.filter(|(day, _)| *day == shift.business_day);
         before.map_or(Money::ZERO, |(_, sum)| sum) + shift.returns_without_receipt
@@ -346,7 +344,7 @@ impl Desk {
         }
     }
 
-    /// What this operator gave to accounts on a business day, in all its shifts at this till.
+    /// What this operator credited to accounts on a business day, over all shifts at this till.
     pub(crate) fn given_on(&self, day: NaiveDate, operator: &OperatorNumber) -> SoFar {
         let of_day = self.given.as_ref().filter(|(given_on, _)| *given_on == day);
         of_day.and_then(|(_, given)| given.get(operator)).copied().unwrap_or_default()
@@ -362,7 +360,7 @@ impl Desk {
         }
     }
 
-    /// What the receipt that ends holds of accounts goes back.
+    /// Queues the account holds of an ending receipt for release.
     fn release_holds(&mut self, receipt: Option<&Receipt>) {
         receipt.iter().flat_map(|receipt| receipt.account_holds()).for_each(|operation| self.release(operation));
     }

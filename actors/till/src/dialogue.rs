@@ -1,4 +1,4 @@
-//! The dialogue with the cashier: what the till asks back before it does a command, and what it said last.
+//! The dialogue with the cashier: prompts that must be answered before a command runs, and the till's last results.
 
 use domain::ids::OperatorNumber;
 use domain::money::Money;
@@ -20,11 +20,11 @@ struct Pending {
     command: TillCommand,
     answers: Answers,
     ask: Ask,
-    /// The right that is missing, if that is what is asked.
+    /// The missing right, if the prompt is for an approval.
     wanted: Option<Asked>,
 }
 
-/// What was answered for the command at hand.
+/// The answers given so far for the current command.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Answers {
     pub(crate) old_enough: Option<bool>,
@@ -38,13 +38,12 @@ pub(crate) struct Answers {
 #[derive(Default)]
 pub(crate) struct Dialogue {
     pending: Option<Pending>,
-    /// Of the command at hand.
     pub(crate) answers: Answers,
     pub(crate) last_line: Option<u32>,
     pub(crate) last_change: Option<Money>,
-    /// What the start found, until the next command.
+    /// What was restored at start-up; shown until the next command.
     pub(crate) restored: Option<&'static str>,
-    /// A receipt that the start finished; nobody has had it as an answer yet.
+    /// A receipt that was finished at start-up and not yet returned in a reply.
     pub(crate) finished: Option<v1::Receipt>,
 }
 
@@ -53,19 +52,19 @@ impl Dialogue {
         self.pending.as_ref().map(|pending| &pending.ask)
     }
 
-    /// The cashier looks at this line now.
+    /// Makes `line` the current line.
     pub(crate) fn at_line(&mut self, books: &Books, line: Option<u32>) -> TillReply {
         self.last_line = line;
         TillReply { line, ..books.due_reply() }
     }
 
-    /// The same after a line was added: the change of the sale before is no matter any more.
+    /// The same for a new line, which also clears the change from the previous sale.
     pub(crate) fn added(&mut self, books: &Books, line: Option<u32>) -> TillReply {
         self.last_change = None;
         self.at_line(books, line)
     }
 
-    /// What waited is dropped. A buyer whose age nobody confirmed is remembered.
+    /// Drops the pending command. An unconfirmed age check is recorded.
     pub(crate) async fn decline(&mut self, books: &mut Books) -> Result<(), TillError> {
         match self.pending.take() {
             Some(Pending { ask: Ask::Age { name, .. }, .. }) => note_age_declined(books, name).await,
@@ -81,7 +80,7 @@ async fn note_age_declined(books: &mut Books, name: String) -> Result<(), TillEr
 }
 
 impl Till {
-    /// Run a command; if something must be asked first, it waits.
+    /// Runs a command; if it needs an answer first, it is left pending.
     pub(crate) async fn run(&mut self, command: TillCommand, answers: Answers) -> Result<TillReply, TillError> {
         self.dialogue.answers = answers.clone();
         self.books.lacks = None;
@@ -111,7 +110,7 @@ impl Till {
             (Ask::Quantity { .. }, Answer::Quantity(quantity)) => pending.answers.quantity = Some(quantity),
             (Ask::Gift { .. }, Answer::Gift(number)) => pending.answers.gift = Some(number),
             (Ask::Pin { .. }, Answer::Pin(pin)) => {
-                // Nothing typed is no try.
+                // An empty PIN does not count as an attempt.
                 pending.answers.pin = Some(pin).filter(|pin| !pin.is_empty());
             }
             _ => {
@@ -128,14 +127,14 @@ impl Till {
                 "not_the_mark" | "price_out_of_range" | "quantity_not_positive" | "not_a_gift_card" | "wrong_pin"
             )
         {
-            // A slip of the hand: the same is asked again.
+            // Probably a typing mistake: prompt again.
             let answers = Answers { old_enough: before.answers.old_enough, ..Answers::default() };
             self.dialogue.pending = Some(Pending { answers, ..before });
         }
         done
     }
 
-    /// A supervisor's word for what waits, then the act itself.
+    /// Records a supervisor's approval of the pending command, then runs the command.
     pub(crate) async fn approve(
         &mut self,
         number: OperatorNumber,

@@ -1,4 +1,4 @@
-//! A receipt that is decided further before anything of it is stored, so that a refusal leaves nothing behind.
+//! A receipt that is built up in memory before any of it is stored, so that a refusal leaves nothing behind.
 
 use domain::receipt::{Event, Input, Opening, Receipt};
 use domain::refusal::Refusal;

@@ -1,4 +1,4 @@
-//! Finding a sale by what is on its paper: here, and as far as the nodes above know it.
+//! Finds a sale by what is printed on its receipt, at this till and in the nodes above.
 
 use std::time::Duration;
 
@@ -18,7 +18,6 @@ use crate::store;
 /// A customer at the counter waits this long for the store's answer.
 const FIND_DEADLINE: Duration = Duration::from_secs(5);
 
-/// Find a sale by what is on its paper.
 pub(crate) async fn find_sale(books: &Books, text: String) -> Result<TillReply, TillError> {
     books.may_sell()?;
     let by = sale_by(books, &text)?;
@@ -53,12 +52,12 @@ pub(crate) fn fiscal_code(text: &str) -> Result<FiscalCode, TillError> {
     text.parse::<FiscalCode>().map_err(|error| refused(Refusal::NotFiscalCode(error.to_string())))
 }
 
-/// The sale with what came back of it: here, and as far as the nodes above know elsewhere.
+/// The sale and its returns so far, at this till and, as far as the nodes above know, at others.
 async fn found(books: &Books, by: &SaleBy, text: &str) -> Result<FoundReceipt, TillError> {
     let own = own_sale(books, by).await.map_err(not_read)?;
     let above = ask_above(books, by).await;
     let (receipt, mut returned) = match (own, above) {
-        // What other tills took back counts too; what the store cannot say now does not stop a customer here.
+        // Returns at other tills count too, but an unreachable store does not hold up the customer.
         (Some(own), Ok(Some(found))) => (own, found.returned),
         (Some(own), _) => (own, Vec::new()),
         (None, Ok(Some(found))) => (found.receipt, found.returned),
@@ -91,26 +90,25 @@ async fn own_sale(books: &Books, by: &SaleBy) -> Result<Option<Closed>, sea_orm:
     }
 }
 
-/// `Ok(None)`: no node above knows the sale. `Err`: it cannot be known now.
+/// `Ok(None)`: no node above knows the sale. `Err`: there was no usable answer.
 pub(crate) async fn ask_above(books: &Books, by: &SaleBy) -> Result<Option<FoundReceipt>, ()> {
     let Some(above) = &books.above else { return Ok(None) };
     let question = AskAbove { type_id: FIND_SALE, body: to_body(by) };
     match above.ask_within(FIND_DEADLINE, question).await {
         Ok(Ok(body)) => from_body(&body)
             .map(Some)
-            .map_err(|error| tracing::error!(%error, "the answer about a receipt cannot be read")),
+            .map_err(|error| tracing::error!(%error, "cannot decode the answer to a sale look-up")),
         Ok(Err(error)) if error.is_unreachable() => Err(()),
         Ok(Err(_)) => Ok(None),
         Err(_) => Err(()),
     }
 }
 
-/// The sale that is given by its uid.
 pub(crate) async fn sale(books: &Books, of: ReceiptId) -> Result<FoundReceipt, TillError> {
     found(books, &SaleBy::Uid(of), &of.to_string()).await
 }
 
-/// A return that both know of counts once.
+/// A return that is in both lists counts once.
 fn merge(known: &mut Vec<ReturnedLine>, others: Vec<ReturnedLine>) {
     for other in others {
         if !known.iter().any(|known| known.by == other.by && known.line == other.line) {

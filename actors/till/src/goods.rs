@@ -1,4 +1,4 @@
-//! What must hold before goods are sold: their hours, the buyer's age, their price, their unit; and the line they make.
+//! Builds the line for an item, after checking its sale hours, the buyer's age, the price and the marking code.
 
 use chrono::TimeDelta;
 use domain::barcode::mark::UnitCode;
@@ -26,17 +26,17 @@ use crate::store::Changes;
 
 /// How far back a return without receipt looks for a lower price.
 const PAST_PRICES: TimeDelta = TimeDelta::days(30);
-/// Gift cards that one receipt loads: what a receipt does to accounts has room for no more beside the rest.
+/// Most gift card loads on one receipt; its other account operations need room too.
 const LOADS_MAX: usize = 32;
 /// Digits of a gift card's number.
 const GIFT_DIGITS: std::ops::RangeInclusive<usize> = 8..=40;
 
-/// A line that may be sold, with what goes with it.
+/// A line that has passed its checks, and what is committed with it.
 pub(crate) struct Ready {
     pub(crate) line: NewLine,
-    /// What was answered on the way.
+    /// Records of the prompts that were answered.
     pub(crate) answers: Vec<Record>,
-    /// A supervisor's grant that is used up by it.
+    /// The supervisor's grant that it uses, if any.
     pub(crate) permitted: Changes,
 }
 
@@ -75,7 +75,7 @@ pub(crate) fn meant(
     }
 }
 
-/// The line as it may be sold now.
+/// Checks that the line may be sold now, and completes it.
 pub(crate) async fn ready(
     books: &mut Books,
     answered: &Answers,
@@ -102,7 +102,8 @@ pub(crate) async fn ready(
     if let (LineSource::Label, Some(amount)) = (line.source, line.amount)
         && (line.price != item.price || line_amount(line.price, line.quantity) != amount)
     {
-        // A scale or a label on the shelf is behind, or somebody set a price there; the customer pays what the label says.
+        // The scale or the label has an old price, or somebody set a price at the scale. The customer pays what the
+        // label says.
         let printed =
             if line.price == item.price { "no price that is known".to_owned() } else { line.price.to_string() };
         let reason = format!("printed at {printed}, now {}", item.price);
@@ -150,8 +151,8 @@ fn one_unit(books: &Books) -> Refusal {
     Refusal::OneUnit(next_line(books))
 }
 
-/// A line that loads a gift card, or the customer's own prepaid account: its number is asked for. It is money for later,
-/// so it has no VAT, no discount and no points.
+/// A line that loads a gift card or the customer's prepaid account; prompts for its number. It is a prepayment, so it
+/// has no VAT, no discount and no points.
 fn loading(books: &Books, answered: &Answers, item: &Item, mut line: NewLine) -> Result<NewLine, TillError> {
     if books.next_kind() == ReceiptKind::Return {
         return Err(refused(Refusal::LoadNotReturned));
@@ -182,7 +183,8 @@ fn loading(books: &Books, answered: &Answers, item: &Item, mut line: NewLine) ->
     Ok(line)
 }
 
-/// A price that is entered: within the item's range, or of something that has no price; any other is a changed price.
+/// An entered price needs `EnterPrice` if it is within the item's range or the item is not in the catalogue, and
+/// `ChangePrice` otherwise.
 pub(crate) async fn permit_price(books: &mut Books, item: Option<&Item>, price: Money) -> Result<Changes, TillError> {
     let right = match item.map(|item| item.open_price) {
         Some(None) => Right::ChangePrice,
@@ -192,7 +194,7 @@ pub(crate) async fn permit_price(books: &mut Books, item: Option<&Item>, price: 
     books.permit(Asked::Right(right)).await
 }
 
-/// The unit that was scanned, or is asked for.
+/// The marked unit that was scanned; prompts for its code if there is none.
 async fn unit_of(books: &Books, answered: &Answers, item: &Item, unit: Option<UnitCode>) -> Result<Mark, TillError> {
     let unit = match (unit, &answered.mark) {
         (Some(unit), _) => unit,
@@ -208,14 +210,14 @@ async fn unit_of(books: &Books, answered: &Answers, item: &Item, unit: Option<Un
     Ok(Mark { identity: unit.identity, code: unit.code })
 }
 
-/// Goods that come back without a receipt are worth the least that they were sold for of late.
+/// Goods returned without a receipt are refunded at their lowest recent price.
 fn lowest_price(books: &Books, item: &Item, price: Money) -> Money {
     let since = books.now() - PAST_PRICES;
     let of_late = item.past_prices.iter().filter(|past| past.until >= since).map(|past| past.price);
     of_late.fold(price.min(item.price), Money::min)
 }
 
-/// A line of a catalogue item, or, with a price, of anything.
+/// A line for a catalogue item or, if a price is given, for any item.
 pub(crate) fn line(books: &Books, line: WholeLine, item: Option<Item>) -> Result<NewLine, TillError> {
     let WholeLine { code, name, quantity, price, vat } = line;
     match (price, item) {
@@ -247,7 +249,7 @@ pub(crate) fn line_of(item: Item, quantity: Quantity) -> NewLine {
     NewLine { traits, source, ..entered(item.code, item.name, item.price, quantity, item.vat) }
 }
 
-/// A line at a price that somebody says.
+/// A line with a manually entered price.
 pub(crate) fn entered(code: ItemCode, name: String, price: Money, quantity: Quantity, vat_rate: VatRate) -> NewLine {
     NewLine {
         code,

@@ -1,7 +1,7 @@
-//! Marked units are claimed before they are sold: of this till, of the store and of the chain, as far as they can be asked.
+//! Claims marked units before they are sold: at this till and, when they are reachable, at the store and the chain.
 //!
-//! The store answers for the chain when it can. While nothing above answers, this till's own knowledge counts for as many
-//! hours as the settings allow; then marked goods wait, and all others are sold. The fiscal device checks the code itself too.
+//! The store answers for the chain when it can. Offline, the till relies on its own records for as many hours as the
+//! settings allow; after that it refuses marked goods and sells the rest. The fiscal device also checks the code.
 
 use std::time::Duration;
 
@@ -21,7 +21,7 @@ use crate::store;
 
 /// A customer at the counter waits this long for the answer about a unit.
 const CLAIM_DEADLINE: Duration = Duration::from_secs(2);
-/// That the store has answered is written down once in so many minutes.
+/// The time of the store's last answer is journalled at most once in this many minutes.
 const ANSWERED_EVERY_MIN: i64 = 10;
 
 pub(crate) struct Marks;
@@ -30,7 +30,7 @@ impl Participant for Marks {
     fn at<'a>(&'a mut self, moment: Moment<'a>, books: &'a Books) -> Answer<'a> {
         let mark = match moment {
             Moment::Adding { line, kind: ReceiptKind::Sale } => line.traits.mark.as_ref(),
-            // The store hears of the receipt's end by its document.
+            // The store learns how the receipt ended from its document.
             _ => None,
         };
         Box::pin(async move {
@@ -42,7 +42,7 @@ impl Participant for Marks {
     }
 }
 
-/// Claim a unit for the open receipt. Answers what is to be written down about it.
+/// Claims a unit for the open receipt. Returns the record to journal, if any.
 async fn claim(books: &Books, identity: &str) -> Result<Option<Record>, TillError> {
     if books.receipt().is_some_and(|receipt| receipt.claims().holds(ClaimKind::Mark, identity)) {
         return Err(refused(Refusal::MarkTwice));
@@ -55,7 +55,7 @@ async fn claim(books: &Books, identity: &str) -> Result<Option<Record>, TillErro
     let question = ClaimMark { identity: identity.to_owned(), receipt: books.uid(), returns: false };
     let claimed = ask(books.above.as_ref(), CLAIM_MARK, &question, CLAIM_DEADLINE).await;
     if claimed.is_none() && books.above.is_some() {
-        tracing::warn!("nobody above answers for marked units");
+        tracing::warn!("cannot check a marked unit: the node above does not answer");
     }
     match claimed {
         Some(MarkClaimed::Yes) => {

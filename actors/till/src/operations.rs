@@ -1,4 +1,4 @@
-//! Shifts and drawer movements: begun in the journal, done by the device, finished in the journal.
+//! Shifts and cash movements: journalled as begun, performed by the fiscal device, journalled as done.
 
 use std::time::Duration;
 
@@ -24,7 +24,7 @@ use crate::desk::{Begun, Operation, Record, SignedOn};
 use crate::store::Changes;
 use crate::wire;
 
-/// A shift that opens waits this long for each answer of the store.
+/// How long to wait for each answer from the store when opening a shift.
 const DAY_DEADLINE: Duration = Duration::from_secs(2);
 
 pub(crate) async fn open_shift(
@@ -41,7 +41,8 @@ pub(crate) async fn open_shift(
     store_is_not_older(books).await?;
     let mut trusted = Changes::default();
     if let Err(wrong) = books.clock_is_right() {
-        // A clock that was ahead for a while must not stop a shop for good: who answers for conflicts vouches for it.
+        // A clock that was fast for a while must not stop the shop for good: somebody who may resolve conflicts can
+        // vouch for the current time.
         let permissions = books.permissions(&operator.number).await?;
         if !permissions.allow(Asked::Right(Right::ResolveConflict)) {
             return Err(wrong);
@@ -55,8 +56,8 @@ pub(crate) async fn open_shift(
     begin(books, devices, Operation::OpenShift { operator, float, business_day }).await
 }
 
-/// A till that is ahead of its store would send what the store does not understand. A store that does not say is
-/// believed: selling never waits for it.
+/// A till that is newer than its store would send what the store cannot read. If the store does not answer, the check
+/// passes: selling never waits for the store.
 async fn store_is_not_older(books: &Books) -> Result<(), TillError> {
     let Some(above) = &books.above else { return Ok(()) };
     let till = &books.settings.software;
@@ -76,14 +77,14 @@ async fn business_day(books: &Books) -> Option<NaiveDate> {
     Some(answer.day)
 }
 
-/// A shift that the device has and this till does not: left by another till, or by one whose disk was replaced.
+/// Closes a shift that is open only on the device, left by another till or from before a disk was replaced.
 async fn close_stray_shift(books: &mut Books, devices: &mut Devices, operator: &SignedOn) -> Result<(), TillError> {
     let state = devices.fiscal.state().await.map_err(device_says)?;
     if !state.shift_open {
         return Ok(());
     }
     let sign = devices.fiscal.close_shift(&operator.name).await.map_err(device_says)?;
-    tracing::warn!(till = %books.settings.till, document = sign.number, "a shift that was not ours is closed");
+    tracing::warn!(till = %books.settings.till, document = sign.number, "closed a stray fiscal shift");
     books.commit(Changes::of(vec![Record::StrayShiftClosed { sign: fiscal::sign(sign) }])).await
 }
 
@@ -152,7 +153,7 @@ pub(crate) async fn count(books: &mut Books, counted: Counted) -> Result<TillRep
 pub(crate) async fn report_x(books: &mut Books, devices: &mut Devices) -> Result<TillReply, TillError> {
     let totals = wire::totals(books.shift()?, books.head());
     if books.section::<CashRules>().blind_count {
-        // It says what the drawer should hold.
+        // The report reveals what the drawer should hold.
         books.require(Asked::Right(Right::SeeExpectedCash)).await?;
     }
     if let Err(error) = devices.fiscal.report_x().await {
@@ -181,7 +182,7 @@ async fn begin(books: &mut Books, devices: &mut Devices, operation: Operation) -
     finish_operation(books, devices).await
 }
 
-/// Do what was begun, or find out that it was done.
+/// Performs the pending operation, or finds that the device already has.
 pub(crate) async fn finish_operation(books: &mut Books, devices: &mut Devices) -> Result<TillReply, TillError> {
     let Some(begun) = books.desk().begun.clone() else { return Err(refused(Refusal::NothingWaits)) };
     let name = books.operator_name();

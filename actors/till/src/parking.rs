@@ -1,7 +1,7 @@
-//! Receipts that are put aside and taken up again, at this till or another of the store.
+//! Parking receipts and recalling them, at this till or another in the store.
 //!
-//! A parked receipt ends: its number is spent, its goods go on in a new receipt. The store keeps all of its tills' parked
-//! receipts and gives each to one taker. While the store does not answer, a till takes up its own.
+//! Parking ends a receipt: its number is used up, and its goods continue on a new one. The store keeps the parked
+//! receipts of all its tills and hands each to only one till. Offline, a till can recall only its own.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -36,7 +36,7 @@ impl Till {
         let at = books.now();
         let input = Input::Park { at, name: name.clone() };
         let records = books.decide(&input)?;
-        // Points that were taken off go back with it.
+        // Parking releases any redeemed points.
         let parked = books.after_input(&input)?;
         let ended = wire::receipt(&books.settings, books.shift()?.business_day, &parked, at, None);
         let document = ReceiptParked { receipt: ended.clone(), name: name.clone() };
@@ -84,7 +84,7 @@ pub(crate) async fn list_parked(books: &mut Books) -> Result<TillReply, TillErro
     Ok(TillReply { parked: Some(parked), ..TillReply::default() })
 }
 
-/// What the store has, and what of this till's it does not have yet.
+/// The store's parked receipts, plus this till's that have not reached it yet.
 async fn all_parked(books: &mut Books) -> Result<Vec<ParkedReceipt>, TillError> {
     let own = store::parked(&books.database.reader).await.map_err(not_read)?;
     let question = ListParked { own: own.iter().map(|(_, receipt)| receipt.uid).collect() };
@@ -119,8 +119,8 @@ async fn take_parked(books: &Books, uid: ReceiptId) -> Result<Parked, TillError>
     }
 }
 
-/// A new receipt with the goods of the parked one, at the prices that hold now unless the shop keeps the old. Answers what
-/// the cashier should know.
+/// Opens a receipt with the goods of the parked one, at current prices unless the shop keeps the old ones. Returns
+/// notes for the cashier.
 async fn go_on_with(
     books: &mut Books,
     participants: &mut Participants,
@@ -141,11 +141,11 @@ async fn go_on_with(
     let mut draft = Draft::open(opening);
     let mut notes = Vec::new();
     let mut answered: Vec<Record> = Vec::new();
-    // Lines that were voided stay behind, so numbers change: a discount finds its line by the old one.
+    // Voided lines are dropped, so line numbers change. Discounts still refer to the old ones.
     let mut numbers = BTreeMap::new();
     for line in parked.lines.iter().filter(|line| !line.voided) {
         if line.load {
-            // Which card it was for stands on no paper.
+            // The parked receipt does not record which card was to be loaded.
             notes.push(format!("{} is left out: sell the card again", line.name));
             continue;
         }
@@ -206,12 +206,12 @@ async fn taken_up(
         NewLine { amount, source, ..entered(code, name, line.unit_price, line.quantity, line.vat_rate) }
     };
     let mut new = match item {
-        // A label's sum stands.
+        // A label's sum is final.
         Some(item) if !by_price => {
             NewLine { traits: line_of(item, line.quantity).traits, ..kept(Some(regular), LineSource::Label) }
         }
         None if !by_price => kept(Some(regular), LineSource::Label),
-        // A price that was entered by hand is nobody's list price.
+        // An open-price item has no list price to update to.
         Some(item) if item.open_price.is_none() && !keep => {
             if item.price != line.unit_price {
                 notes.push(format!("{}: {} is now {}", line.name, line.unit_price, item.price));

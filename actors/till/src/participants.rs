@@ -1,9 +1,9 @@
-//! Whoever else takes part in receipts: marked units, and what a shop adds to its till (the check of a restaurant, seats of a
-//! hall, promotions). Each is a row of a list that the till is given, and is asked at fixed moments of a receipt's life.
+//! Features that take part in receipts: marked units, and whatever a shop adds (restaurant checks, seats, promotions).
+//! The till is given a list of them and calls each at fixed points in a receipt's life.
 //!
-//! What is scarce is held by the protocol of [`domain::claims`]: claimed with its line, extended with each payment, pinned
-//! before the fiscal device is asked, then confirmed or released by the receipt's end. An end that was not heard, because the
-//! owner did not answer or the till fell, is told again for as long as [`Participant::holds`] names the receipt.
+//! Scarce things follow the protocol of [`domain::claims`]: claimed with their line, extended with each payment, pinned
+//! before fiscalisation, then confirmed or released when the receipt ends. If the owner did not answer or the till
+//! crashed, the end is reported again for as long as [`Participant::holds`] lists the receipt.
 
 use std::time::Duration;
 
@@ -22,30 +22,31 @@ use crate::settings::ParticipantFactory;
 use crate::store::Changes;
 use crate::till::Till;
 
-/// An end that was not heard is told again after so long.
+/// How often an unconfirmed end is reported again.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
-/// When a participant is asked. Every moment may come again.
+/// The points at which a participant is called. Any call may be repeated.
 #[derive(Clone, Copy, Debug)]
 pub enum Moment<'a> {
-    /// A code was scanned that the catalogue does not know: whoever does adds what it stands for.
+    /// A scanned code is not in the catalogue: a participant that recognises it adds its lines.
     Scanned(&'a str),
-    /// This line is going to be added, to the receipt [`Books::uid`]: claim what is scarce of it.
+    /// This line is about to be added to the receipt [`Books::uid`]: claim anything scarce on it.
     Adding { line: &'a NewLine, kind: ReceiptKind },
-    /// The lines are others than before: add to them, take something off, release what was voided.
+    /// The lines have changed: add lines, apply discounts, release what was voided.
     Changed,
     /// A payment begins: extend what is claimed.
     Paying,
     /// The fiscal device is asked next: pin what is claimed. It is too late to refuse.
     Pinned,
-    /// The receipt closed, which confirms what its lines hold that stand; or it was given up or parked, which releases all.
+    /// The receipt has ended. Closing confirms the claims of lines that were not voided; cancelling or parking releases
+    /// all claims.
     Ended(&'a EndedReceipt),
 }
 
-/// What is to be written down, decided by [`Books::adding`] and [`Books::decide`]; or a refusal.
+/// The records to commit, from [`Books::adding`] and [`Books::decide`], or a refusal.
 pub type Answer<'a> = LocalBoxFuture<'a, Result<Vec<Record>, TillError>>;
 
-/// Somebody who takes part in receipts. A cashier waits for its answers.
+/// A feature that takes part in receipts. The cashier waits while it answers.
 pub trait Participant {
     fn at<'a>(&'a mut self, moment: Moment<'a>, books: &'a Books) -> Answer<'a>;
 
@@ -55,7 +56,7 @@ pub trait Participant {
     }
 }
 
-/// Tell how receipts ended.
+/// Report to participants how receipts ended.
 ///
 /// Sender: the till itself, when it starts, when a receipt ends, and every few seconds. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
@@ -72,7 +73,7 @@ impl Participants {
         Participants { all: std::iter::once(marks).chain(given.iter().map(|make| make())).collect() }
     }
 
-    /// Marked units are written down with their receipt; only others wait for its end.
+    /// Marked units are stored with their receipt; only other participants need to be told of its end.
     fn wait_for_ends(&self) -> bool {
         self.all.len() > 1
     }
@@ -90,7 +91,7 @@ impl Participants {
         }
     }
 
-    /// A line is going to be added: what all say is written down with it.
+    /// Called before a line is added. The returned records are committed with the line.
     pub(crate) async fn claim(
         &mut self,
         books: &Books,
@@ -104,7 +105,7 @@ impl Participants {
         Ok(records)
     }
 
-    /// What each wants of the receipt is written down before the next is asked. Answers whether anybody wanted anything.
+    /// Calls each participant and commits its records before calling the next. Returns whether anything changed.
     pub(crate) async fn change(&mut self, books: &mut Books, moment: Moment<'_>) -> Result<bool, TillError> {
         let mut changed = false;
         for one in &mut self.all {
@@ -115,7 +116,6 @@ impl Participants {
         Ok(changed)
     }
 
-    /// The lines of the open receipt are others than before.
     pub(crate) async fn lines_changed(&mut self, books: &mut Books) -> Result<bool, TillError> {
         match books.receipt().map(|receipt| receipt.state()) {
             Some(State::Open) => self.change(books, Moment::Changed).await,
@@ -123,16 +123,17 @@ impl Participants {
         }
     }
 
-    /// Money was taken, so whatever they say the receipt goes on.
+    /// Money has been taken, so the receipt continues even if a participant fails.
     pub(crate) async fn pin(&mut self, books: &Books) {
         for one in &mut self.all {
             if let Err(error) = one.at(Moment::Pinned, books).await {
-                tracing::warn!(till = %books.settings.till, %error, "what a paid receipt holds is not pinned");
+                tracing::warn!(till = %books.settings.till, %error, "cannot pin the claims of a paid receipt");
             }
         }
     }
 
-    /// A receipt that this till does not know never began, or its memory was lost: what it held lapses, or a person looks.
+    /// A receipt unknown to this till was never opened or was lost with its database: its claims lapse, or a person
+    /// resolves them.
     pub(crate) async fn tell_ends(&mut self, books: &Books) {
         for one in &mut self.all {
             for uid in one.holds().await.into_iter().filter(|uid| *uid != books.uid()) {
@@ -141,7 +142,7 @@ impl Participants {
                     other => other.map(drop),
                 };
                 if let Err(error) = told {
-                    tracing::warn!(till = %books.settings.till, %uid, %error, "how a receipt ended is told again later");
+                    tracing::warn!(till = %books.settings.till, %uid, %error, "will retry reporting a receipt's end");
                 }
             }
         }

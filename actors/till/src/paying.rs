@@ -1,4 +1,4 @@
-//! From the total to the last tender: cash with its rounding, and what a terminal or an account decides.
+//! Taking payment: cash with its rounding, and tenders that a terminal or an account must approve.
 
 use domain::money::Money;
 use domain::receipt::{AskedFor, Input, Proof, Receipt, ReceiptKind, State, Tender};
@@ -76,7 +76,7 @@ impl Till {
         self.paid_or_paying().await
     }
 
-    /// After a tender: the rest is due, or the receipt goes on to its document.
+    /// After a tender: replies with what is still due, or fiscalises the paid receipt.
     pub(crate) async fn paid_or_paying(&mut self) -> Result<TillReply, TillError> {
         match self.books.receipt() {
             Some(receipt) if *receipt.state() == State::Paying => {
@@ -92,7 +92,7 @@ impl Till {
         Ok(reply)
     }
 
-    /// A return without its receipt is paid out.
+    /// Pays out a return without a receipt.
     pub(crate) async fn pay_return(&mut self, tender: TenderKind) -> Result<TillReply, TillError> {
         match self.books.receipt() {
             Some(receipt) if receipt.opening().kind == ReceiptKind::Return => {
@@ -104,7 +104,7 @@ impl Till {
         }
     }
 
-    /// Take a line out of a paid receipt that the fiscal device refuses; its money goes back as it came.
+    /// Removes a line from a paid receipt that the fiscal device refuses, and refunds it the way it was paid.
     pub(crate) async fn take_out(&mut self, line: u32) -> Result<TillReply, TillError> {
         self.device_did_nothing().await?;
         let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NothingWaits)) };
@@ -121,7 +121,7 @@ impl Till {
         self.finish_and_hand_over().await
     }
 
-    /// The money that terminals took for this receipt goes back, payment by payment.
+    /// Reverses the receipt's terminal payments, one at a time.
     pub(crate) async fn reverse_payments(&mut self) -> Result<(), TillError> {
         let next = |receipt: &Receipt| receipt.to_reverse().map(|(place, tender)| (place, tender.clone()));
         while let Some((place, tender)) = self.books.receipt().and_then(next) {
@@ -130,7 +130,7 @@ impl Till {
         Ok(())
     }
 
-    /// Ask for a payment, or for money to go back for goods; the receipt goes on with it.
+    /// Sends a payment or a refund to the terminal, and continues the receipt with the result.
     pub(crate) async fn ask_terminal(
         &mut self,
         kind: TenderKind,
@@ -143,7 +143,7 @@ impl Till {
         self.heard(said).await
     }
 
-    /// Give `amount` of a tender back. With `line` that line leaves the receipt in the same commit.
+    /// Reverses `amount` of a tender. If `line` is given, it is removed in the same commit.
     async fn reverse(
         &mut self,
         place: usize,
@@ -157,7 +157,7 @@ impl Till {
         self.ask_terminal(tender.kind, amount, for_what).await.map(drop)
     }
 
-    /// What was asked before a crash, or before an answer was lost: done or not?
+    /// Finds out the outcome of a terminal request after a crash or a lost answer.
     pub(crate) async fn finish_asking(&mut self) -> Result<TillReply, TillError> {
         let Some(asked) = asked(&self.books) else { return Err(refused(Refusal::NothingWaits)) };
         match self.devices.inquire_terminal(&asked).await {
@@ -166,7 +166,7 @@ impl Till {
         }
     }
 
-    /// What comes of a yes that was found later. A receipt out of which a line was taken goes on to its document.
+    /// Handles an approval that was discovered late. If it removed a line from a paid receipt, fiscalisation continues.
     async fn take_and_go_on(&mut self, proof: Proof) -> Result<TillReply, TillError> {
         let reply = self.heard(Said::Yes(proof)).await?;
         if self.books.receipt().is_some_and(Receipt::is_unfinished) {
@@ -175,7 +175,7 @@ impl Till {
         Ok(reply)
     }
 
-    /// A supervisor has seen the terminal's slip, or that there is none.
+    /// A supervisor has checked whether the terminal printed a slip.
     pub(crate) async fn settle_asked(&mut self, made: bool, reason: String) -> Result<TillReply, TillError> {
         if made {
             let reference = format!("seen by a supervisor: {reason}");
@@ -187,7 +187,7 @@ impl Till {
         }
     }
 
-    /// What comes of the terminal's answer.
+    /// Acts on the terminal's answer.
     async fn heard(&mut self, said: Said) -> Result<TillReply, TillError> {
         let Till { books, devices, .. } = self;
         match said {
@@ -201,7 +201,7 @@ impl Till {
     }
 }
 
-/// No line of the sale is forbidden at this hour.
+/// Refuses if any line may not be sold at this hour.
 fn may_be_paid_now(books: &Books) -> Result<(), TillError> {
     let sale = books.receipt().filter(|receipt| receipt.opening().kind == ReceiptKind::Sale);
     let forbidden = sale.and_then(|receipt| receipt.forbidden_at(books.now().time()));
@@ -211,7 +211,7 @@ fn may_be_paid_now(books: &Books) -> Result<(), TillError> {
     }
 }
 
-/// What a tender needs a right for.
+/// Checks the rights that a tender needs.
 async fn permit_payment(books: &mut Books, kind: TenderKind) -> Result<Changes, TillError> {
     let mut permitted = Changes::default();
     if kind == TenderKind::Credit {
@@ -242,7 +242,7 @@ pub(crate) fn cash_rounding(books: &Books) -> Option<CashRounding> {
     rules.round_to.is_positive().then_some(CashRounding { to: rules.round_to, direction: rules.round })
 }
 
-/// Money that goes back in cash must be there.
+/// The drawer must hold enough for a cash refund.
 pub(crate) fn drawer_holds(books: &Books, kind: ReceiptKind, tender: &Tender) -> Result<(), TillError> {
     match (kind, tender.kind) {
         (ReceiptKind::Return, TenderKind::Cash) => books.shift()?.decide_drawer(tender.amount).map_err(refused),

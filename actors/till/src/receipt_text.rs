@@ -1,11 +1,11 @@
 //! The text of a receipt on paper, from a template of the shop or the built-in one of its language.
 //!
-//! Files: `template` reads a template, `fields` says what its names stand for, `writing` makes lines of it for one receipt,
-//! `layout` fits them into the paper, `words` has what depends on the language.
+//! Modules: `template` parses a template, `fields` defines its fields, `writing` renders it for one receipt, `layout`
+//! fits the lines to the paper, `words` has what depends on the language.
 //!
 //! Invariants:
 //! - RT-1 No line is wider than the paper, whatever the names, the sums and the template are.
-//! - RT-2 Every piece of a copy or of training begins and ends with its mark: a template has no say in that.
+//! - RT-2 Every slip of a copy or a training receipt begins and ends with a banner, whatever the template says.
 //! - RT-3 A receipt is always printed: a template that cannot be read is replaced by the built-in one.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -33,13 +33,13 @@ const COLUMNS_MIN: u32 = 24;
 /// The widest paper, a report printer's.
 const COLUMNS_MAX: u32 = 80;
 
-/// What paper says beside the receipt itself.
+/// What a printout shows besides the receipt itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Paper {
-    /// Which copy it is, from 1; none: the paper of the sale itself.
+    /// The number of the copy, from 1; `None` for the original.
     pub copy: Option<u32>,
     pub training: bool,
-    /// Name of who is signed on. On a copy it is who prints, not who sold.
+    /// The name of the signed-on operator. On a copy this is the person printing, who may not have made the sale.
     pub operator: String,
 }
 
@@ -72,12 +72,12 @@ pub fn check(template: &str) -> Result<(), TemplateError> {
     template::parse(template).map(|_| ())
 }
 
-/// The template that receipts have where a shop has none of its own. English stands in for other languages.
+/// The template for a shop that has none of its own. Unknown languages fall back to English.
 pub fn built_in(language: &str) -> &'static str {
     Words::of(language).say(TEMPLATE)
 }
 
-/// Each piece between cuts with the marks of a copy and of training around it.
+/// Puts the copy and training banners around each slip between cuts.
 fn marked(document: Vec<PrintLine>, slip: &Slip<'_>, columns: usize) -> Vec<PrintLine> {
     let (words, paper) = (slip.words, slip.paper);
     let mark = |text: &str, double| {
@@ -108,13 +108,13 @@ fn marked(document: Vec<PrintLine>, slip: &Slip<'_>, columns: usize) -> Vec<Prin
     out
 }
 
-/// A shop prints hundreds of receipts a day with the same template; its mistake is told once.
+/// A shop prints hundreds of receipts a day with the same template, so its error is logged only once.
 fn log_once(template: &str, error: &TemplateError) {
     static LOGGED: AtomicU64 = AtomicU64::new(0);
     let mut hasher = DefaultHasher::new();
     template.hash(&mut hasher);
     let template = hasher.finish();
     if LOGGED.swap(template, Ordering::Relaxed) != template {
-        tracing::error!(%error, "the template of receipts cannot be read, the built-in one is used");
+        tracing::error!(%error, "invalid receipt template: using the built-in one");
     }
 }

@@ -1,4 +1,4 @@
-//! Reading what a till keeps, without the till: for reports, tests and whoever doubts.
+//! Reads a till's database without running the till: for reports, tests and audits.
 
 use domain::ids::ReceiptId;
 use domain::journal::{self, Broken, Entry, Head};
@@ -38,7 +38,7 @@ impl EndedReceipt {
     }
 }
 
-/// Check every entry of the journal against its chain and the end of it; answers the head.
+/// Verifies the journal's hash chain and that its end is not cut off. Returns the head.
 pub async fn verify_journal(database: &Database) -> Result<Head, JournalError> {
     let written = store::written_head(&database.reader).await?;
     let mut head = store::journal_begins_after(&database.reader).await?;
@@ -65,7 +65,7 @@ pub async fn journal(database: &Database, from: u64, limit: u64) -> Result<Vec<E
     store::entries(&database.reader, from, limit).await
 }
 
-/// What an entry says.
+/// Decodes an entry.
 pub fn record(entry: &Entry) -> Result<Record, DbErr> {
     from_body(&entry.body).map_err(unreadable)
 }

@@ -1,9 +1,9 @@
-//! A till whose database was lost or put back takes back from its store what it had sent, and looks at its registrar for
-//! what it had not.
+//! Recovery after a till's database was lost or restored from a backup. The till gets back from its store what it had
+//! sent, and checks its fiscal device for what it had not.
 //!
-//! Invariants (TL-9 is one of the till's):
-//! - TL-10 A receipt that only the fiscal registrar remembers keeps its number: it is listed as missing, and the next receipt
-//!   has the number after it.
+//! Invariants (see also TL-9):
+//! - TL-10 A receipt that only the fiscal device has keeps its number: it is listed as missing, and numbering continues
+//!   after it.
 
 use std::time::Duration;
 
@@ -30,12 +30,12 @@ use crate::counter::Devices;
 use crate::desk::{Desk, Record};
 use crate::store::{self, Changes, Ended, How, Standing};
 
-/// Documents of a registrar that are looked at: more than a till makes in a week without its store.
+/// Most fiscal documents to check: more than a till makes in a week offline.
 const LOOKED_AT_MAX: u32 = 20_000;
-/// A till that starts waits so long for its store to say that it stands where it believes: a little longer than the link does.
+/// How long a starting till waits for the store to confirm its state: a little longer than the link waits.
 const TOLD_WITHIN: Duration = Duration::from_secs(4);
 
-/// What was taken back and not yet compared with the registrar.
+/// What was restored from the store and not yet compared with the fiscal device.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct TakenBack {
     pub(crate) documents: u64,
@@ -43,7 +43,7 @@ pub(crate) struct TakenBack {
     pub(crate) fiscal: Option<(String, u32)>,
 }
 
-/// What the registrar says of the time that nobody else remembers.
+/// What the fiscal device recorded after the last restored document.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Missing {
     receipts: Vec<FiscalDocument>,
@@ -64,7 +64,7 @@ async fn put_back(transaction: &DatabaseTransaction, documents: &[Received]) -> 
             .map_err(|error| DbErr::Custom(format!("document {} of this till: {error}", received.origin.sequence)))?;
         taken.documents += 1;
         let desk = &mut standing.desk;
-        // What an old copy had begun was finished by the till that it is a copy of.
+        // An operation that is pending in an old backup was finished after the backup was made.
         desk.begun = None;
         match document {
             Document::ReceiptClosed(receipt) => {
@@ -135,7 +135,7 @@ impl Restore for TillRestore {
     }
 }
 
-/// A receipt counts in its shift; one of a shift whose opening is not kept any more counts nowhere.
+/// Adds a receipt to its shift's totals, unless the opening of that shift is no longer kept.
 fn count(desk: &mut Desk, receipt: &v1::Receipt) -> Result<(), DbErr> {
     let Some(shift) = desk.shift.as_mut().filter(|shift| shift.number == receipt.shift) else { return Ok(()) };
     shift
@@ -166,13 +166,13 @@ fn open_shift(desk: &mut Desk, opened: ShiftOpened) -> Result<(), DbErr> {
     Ok(())
 }
 
-/// Does the store know where this till stands?
+/// Tracks whether this till's database has been compared with the store's.
 pub(crate) struct Comparison {
     /// None: there is no store.
     compared: Option<watch::Receiver<bool>>,
-    /// The store's word is waited for until then.
+    /// The deadline for the store's answer.
     told_until: Instant,
-    /// Where the till stands was read from a database that the store knows.
+    /// The state in memory was read from a database that has been compared.
     settled: bool,
 }
 
@@ -181,7 +181,7 @@ impl Comparison {
         Comparison { compared, told_until: Instant::now() + TOLD_WITHIN, settled: false }
     }
 
-    /// Sell only from a database that was compared with the store's. What it took back is read anew first.
+    /// Refuses until the database has been compared with the store's. Reloads the state if documents were restored.
     pub(crate) async fn settle(&mut self, books: &mut Books, devices: &mut Devices) -> Result<(), TillError> {
         if !self.is_compared().await {
             self.settled = false;
@@ -198,7 +198,7 @@ impl Comparison {
         Ok(())
     }
 
-    /// A till that has just started waits a moment for its store's word.
+    /// A till that has just started waits briefly for the store's answer.
     async fn is_compared(&self) -> bool {
         let Some(mut compared) = self.compared.clone() else { return true };
         let told = tokio::time::timeout_at(self.told_until, compared.wait_for(|compared| *compared)).await;
@@ -208,13 +208,13 @@ impl Comparison {
 
 async fn look_for_missing(books: &mut Books, devices: &mut Devices, taken: &TakenBack) -> Result<(), TillError> {
     let missing = missing(&mut *devices.fiscal, taken).await.map_err(|error| {
-        tracing::warn!(%error, "what was not sent cannot be asked of the fiscal device yet");
+        tracing::warn!(%error, "cannot check the fiscal device for unsent receipts yet");
         refused(Refusal::WaitingForFiscal)
     })?;
     let (first, count) = (books.desk().next_sequence, missing.receipts.len() as u64);
     let documents = missing.receipts.iter().zip(first..).map(|(document, sequence)| lost(books, document, sequence));
     let documents = documents.collect();
-    tracing::warn!(documents = taken.documents, missing = count, "this till took back what it had lost");
+    tracing::warn!(documents = taken.documents, missing = count, "restored lost documents from the store");
     let (documents_back, shift_closed) = (taken.documents, missing.shift_closed);
     let record = Record::TakenBack { documents: documents_back, missing: count, shift_closed };
     books.commit(Changes { documents, ..Changes::of(vec![record]) }).await
@@ -224,7 +224,7 @@ async fn missing(device: &mut dyn FiscalDevice, taken: &TakenBack) -> Result<Mis
     let state = device.state().await?;
     let mut missing = Missing::default();
     let Some((storage, known)) = &taken.fiscal else { return Ok(missing) };
-    // With another storage begins another count: what the old one held is not asked any more.
+    // A new fiscal storage has its own numbering, and the old one can no longer be queried.
     if *storage != state.device {
         return Ok(missing);
     }

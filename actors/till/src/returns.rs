@@ -1,4 +1,4 @@
-//! Goods that come back: of a sale that is found here or above, of one that cannot be found now, or without a receipt.
+//! Returns: against a sale found at this till or above, against one that cannot be found now, or without a receipt.
 
 use chrono::TimeDelta;
 use domain::ids::ReceiptId;
@@ -26,7 +26,7 @@ use crate::till::Till;
 use crate::wire::sold;
 
 impl Till {
-    /// Take back lines of a sale, all in one receipt that is paid out at once.
+    /// Returns lines of a sale on one receipt, which is refunded at once.
     pub(crate) async fn take_back(
         &mut self,
         of: ReceiptId,
@@ -57,14 +57,14 @@ impl Till {
             let payment = payment_of(&found.receipt, kind);
             return self.ask_terminal(kind, total, AskedFor::Refund { of: payment }).await;
         }
-        // A card that paid a part of the sale takes back so much; the rest goes back another way.
+        // An account that paid part of the sale is refunded only that part; the rest needs another tender.
         let total = total.min(put_back_left(&self.books, &found, kind).await?);
         let to_account = refund_to_account(&self.books, &found, kind, None, total).await?;
         let tender = to_account.unwrap_or_else(|| Tender::new(kind, total));
         self.give_back_as(tender).await
     }
 
-    /// A part of the money of an open return with its receipt.
+    /// Refunds part of an open return against the sale `of`.
     pub(crate) async fn refund(
         &mut self,
         of: ReceiptId,
@@ -91,7 +91,7 @@ impl Till {
         self.give_back_as(to_account.unwrap_or(tender)).await
     }
 
-    /// Money of a return goes back so, unless points have paid for all of it.
+    /// Adds the refund tender, unless the whole refund was withheld for points.
     async fn give_back_as(&mut self, tender: Tender) -> Result<TillReply, TillError> {
         if !is_paid(&self.books) {
             self.books.record(&Input::Tender { tender, rounding: None }).await?;
@@ -100,7 +100,7 @@ impl Till {
     }
 }
 
-/// The goods that come back are written down, and what they do to accounts.
+/// Commits the returned lines and their account movements.
 async fn begin(
     books: &mut Books,
     accounts: &mut Accounts,
@@ -125,7 +125,7 @@ async fn begin(
     let customer = accounts.owner_of(books, found).await;
     let settling = settles(books, &receipt, found, customer.as_ref());
     let total = receipt.total() - settling.kept;
-    // What cannot go back to an account is refused before anything is stored.
+    // Refuse an impossible refund to an account before anything is stored.
     refund_to_account(books, found, kind, None, total.min(put_back_left(books, found, kind).await?)).await?;
     drawer_holds(books, ReceiptKind::Return, &Tender::new(kind, total))?;
     permitted = permitted.and(permit_refund(books, kind, total, found).await?);
@@ -139,7 +139,7 @@ async fn begin(
     settle(books, settling).await
 }
 
-/// The goods are written down already; their money did not go back yet.
+/// Continues a return whose lines are stored but not yet refunded.
 async fn go_on(
     books: &mut Books,
     accounts: &mut Accounts,
@@ -160,7 +160,7 @@ fn is_paid(books: &Books) -> bool {
     books.receipt().is_some_and(|receipt| *receipt.state() == State::Paid)
 }
 
-/// Money for a card goes back to the card; as cash only by right.
+/// Card payments are refunded to the card; refunding more cash than was paid needs a right.
 async fn permit_refund(
     books: &mut Books,
     kind: TenderKind,
@@ -187,8 +187,9 @@ fn not_too_late(books: &Books, sale: &Closed) -> Result<(), TillError> {
     Ok(())
 }
 
-/// The next receipt takes goods back without a receipt, or sells again. With the code of a sale that cannot be found now it
-/// takes back goods of that sale: they are entered, and the head office counts them against it later.
+/// Switches the next receipt between a sale and a return without a receipt. With the fiscal `code` of a sale that
+/// cannot be found now, it is a return against that sale: the cashier enters the goods, and the head office matches
+/// them later.
 pub(crate) async fn choose_next(books: &mut Books, code: Option<String>) -> Result<TillReply, TillError> {
     books.may_sell()?;
     if books.receipt().is_some() {
@@ -203,7 +204,7 @@ pub(crate) async fn choose_next(books: &mut Books, code: Option<String>) -> Resu
     Ok(TillReply::default())
 }
 
-/// By which the bank finds the payment that is given back.
+/// The bank's reference of the payment to refund.
 fn payment_of(sale: &Closed, kind: TenderKind) -> Option<String> {
     let proof = sale.tenders.iter().find(|paid| paid.tender == kind).and_then(|paid| paid.proof.as_ref());
     proof.map(|proof| proof.reference.clone())

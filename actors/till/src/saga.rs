@@ -1,4 +1,5 @@
-//! From money to a closed receipt: baseline, device, proof, close. Each step is stored before the next begins.
+//! From payment to a closed receipt: note the device's baseline, register, store the sign, close. Each step is stored
+//! before the next begins.
 
 use devices::fiscal::{FiscalError, FiscalReceipt};
 use domain::money::Money;
@@ -21,7 +22,7 @@ use crate::till::Till;
 use crate::wire;
 
 impl Till {
-    /// Bring the paid receipt to its end, wherever it stands.
+    /// Completes the paid receipt from whichever step it has reached.
     pub(crate) async fn finish_receipt(&mut self) -> Result<TillReply, TillError> {
         let Till { books, devices, .. } = self;
         let Some(receipt) = books.receipt() else { return Err(refused(Refusal::NothingWaits)) };
@@ -40,7 +41,7 @@ impl Till {
         }
     }
 
-    /// Make one document of the receipt. Unless this is the `first` time, the device is asked what it did before.
+    /// Registers the receipt exactly once. Unless this is the `first` attempt, checks whether the device already has.
     pub(crate) async fn register(
         &mut self,
         document: &FiscalReceipt,
@@ -57,7 +58,7 @@ impl Till {
                 match fiscal::inquire(&mut *devices.fiscal, baseline, document).await {
                     Ok(None) => {}
                     Ok(Some(sign)) => {
-                        tracing::info!(%till, document = sign.number, "the document is made already");
+                        tracing::info!(%till, document = sign.number, "the receipt was already fiscalised");
                         return self.close(Some(sign)).await;
                     }
                     Err(why) => return Err(devices.not_done(books, why).await),
@@ -75,7 +76,7 @@ impl Till {
                     return Ok(reply);
                 }
                 Err(error @ FiscalError::NoAnswer { .. }) => {
-                    tracing::warn!(%till, %error, "looking what the device did");
+                    tracing::warn!(%till, %error, "checking whether the receipt was fiscalised");
                     look = true;
                 }
                 Err(error) => return Err(devices.wait(books, error.into())),
@@ -84,19 +85,19 @@ impl Till {
         Err(self.devices.wait(&self.books, fiscal::no_answer()))
     }
 
-    /// Store the proof, the receipt and its document for the store at once.
+    /// Stores the fiscal sign, the receipt and its document for the store in one commit.
     async fn close(&mut self, sign: Option<Sign>) -> Result<TillReply, TillError> {
         let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NothingWaits)) };
         let (changes, closed) = self.closing(receipt, sign)?;
         let stored = self.books.commit(changes).await;
-        // The device has its document; what it holds is asked again when the till goes on.
+        // The document is registered; the till queries the device again when it resumes.
         stored.map_err(|error| self.devices.wait(&self.books, error.to_string().into()))?;
         self.devices.trouble = None;
         self.dialogue.last_change = Some(closed.change);
         Ok(closed_reply(closed))
     }
 
-    /// What closes `receipt`, which is paid.
+    /// The changes that close a paid receipt.
     pub(crate) fn closing(&self, receipt: &Receipt, sign: Option<Sign>) -> Result<(Changes, v1::Receipt), TillError> {
         let at = self.books.now();
         let business_day = self.books.shift()?.business_day;
@@ -113,14 +114,14 @@ impl Till {
         Ok((changes, closed))
     }
 
-    /// Give the open receipt up. A paid one only while its device surely made no document of it; what terminals took goes
-    /// back first.
+    /// Cancels the open receipt; a paid one only if it is certainly not fiscalised. Terminal payments are reversed
+    /// first.
     pub(crate) async fn cancel(&mut self) -> Result<TillReply, TillError> {
         let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
         let untouched = receipt.lines().is_empty();
         self.device_did_nothing().await?;
         if !untouched {
-            // The grant is used up before money moves, so that it is used for this.
+            // Use up the grant before money moves, so that it cannot be used for anything else.
             self.books.require(Asked::Right(Right::CancelReceipt)).await?;
         }
         self.reverse_payments().await?;
@@ -142,7 +143,7 @@ impl Till {
         Ok(TillReply { receipt: Some(Box::new(ended)), ..TillReply::default() })
     }
 
-    /// Of a receipt for which the device was asked: it made no document. If it did, the receipt is closed with it.
+    /// Checks that the device has not registered the receipt. If it has, closes the receipt and refuses.
     pub(crate) async fn device_did_nothing(&mut self) -> Result<(), TillError> {
         let Till { books, devices, .. } = self;
         let Some(receipt) = books.receipt() else { return Ok(()) };
@@ -158,7 +159,8 @@ impl Till {
         }
     }
 
-    /// A supervisor has looked at the device's paper, or at the terminal's slip, and says what was made.
+    /// A supervisor has checked the fiscal printout or the terminal's slip, and says whether the operation went
+    /// through.
     pub(crate) async fn settle_conflict(&mut self, made: bool, reason: String) -> Result<TillReply, TillError> {
         let Till { books, devices, .. } = self;
         let asked = asked(books).is_some();
@@ -186,7 +188,7 @@ impl Till {
             return self.close(Some(sign)).await;
         }
         let Some(document) = fiscal::document(receipt, &books.operator_name()) else { return self.close(None).await };
-        // From where the device stands now.
+        // Start again from the device's current state.
         let baseline = fiscal::baseline(&mut *devices.fiscal).await;
         let baseline = baseline.map_err(|error| devices.wait(books, error.into()))?;
         books.commit(Changes::of(vec![Record::Receipt(Event::Fiscalising(baseline.clone()))])).await?;
@@ -208,7 +210,7 @@ impl Till {
         self.dialogue.finished.take().map(closed_reply).ok_or_else(|| refused(Refusal::NothingWaits))
     }
 
-    /// What the last life had begun with a device or a terminal.
+    /// Finishes a device or terminal operation that a restart interrupted.
     pub(crate) async fn finish_what_was_begun(&mut self) {
         let done = match self.books.receipt() {
             Some(receipt) if receipt.asked().is_some() => self.finish_asking().await,
@@ -226,10 +228,10 @@ impl Till {
             }
             Err(error) => {
                 let till = self.books.settings.till;
-                tracing::warn!(%till, reason = %error, "what was begun is not finished yet");
+                tracing::warn!(%till, reason = %error, "cannot finish the interrupted operation yet");
                 self.dialogue.restored = Some(match error {
                     TillError::WaitingForTerminal { .. } => "waiting_for_terminal",
-                    // The terminal surely did nothing: the receipt stands as before it was asked.
+                    // The terminal certainly did nothing: the receipt is as it was before the request.
                     _ if !self.books.owes() => "restored_open_receipt",
                     _ => "waiting_for_fiscal",
                 });

@@ -20,7 +20,7 @@ use crate::staff::noted_grants;
 use crate::store::Changes;
 use crate::till::Till;
 
-/// Items that may have the name a script or a cashier gives, before it counts as ambiguous.
+/// How many search results are checked for an exact match of the name.
 const NAMES_MAX: usize = 50;
 
 impl Till {
@@ -58,7 +58,7 @@ impl Till {
         self.offer(Some(item), line, None).await
     }
 
-    /// The last item that counts once more, at the price that it has on this receipt.
+    /// Repeats the last item that is not voided, at its price on this receipt.
     pub(crate) async fn repeat_last(&mut self) -> Result<TillReply, TillError> {
         self.books.may_sell()?;
         let goods =
@@ -66,12 +66,12 @@ impl Till {
         let last = self.books.receipt().and_then(goods).filter(|line| line.source != LineSource::Returned);
         let Some(last) = last else { return Err(refused(Refusal::NothingToRepeat)) };
         if last.source == LineSource::Label {
-            // A label is of one piece.
+            // A label belongs to one pack.
             return Err(refused(Refusal::LabelQuantity));
         }
         let item = self.books.catalogue.by_code(&last.code).await.map_err(not_read)?;
         if last.source == LineSource::OpenPrice {
-            // An entered price was for that piece.
+            // Repeat the entered price, without the traits that belong to that one piece.
             let traits = LineTraits { mark: None, deposit_of: None, load: None, ..last.traits };
             let line = goods::entered(last.code, last.name, last.price, Quantity::ONE, last.vat_rate);
             return self.offer(item, NewLine { traits, ..line }, None).await;
@@ -98,8 +98,7 @@ impl Till {
         self.offer(item, line, None).await
     }
 
-    /// Add a line of an item with all that must hold for it, or of something that nobody knows; the first one opens the
-    /// receipt.
+    /// Checks and adds a line; `item` is `None` if it is not in the catalogue. The first line opens the receipt.
     async fn offer(
         &mut self,
         item: Option<Item>,

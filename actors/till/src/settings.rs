@@ -1,4 +1,4 @@
-//! What a till is told about itself, and the ports through which it reaches the world.
+//! The till's configuration, and its ports to databases, devices and the node above.
 
 use std::path::PathBuf;
 use std::str::FromStr;
@@ -22,11 +22,11 @@ use tokio::sync::watch;
 use crate::catalogue::Catalogue;
 use crate::participants::Participant;
 
-/// How long a screen or a script waits for a command: a customer at the bank terminal takes up to two minutes, and a device
-/// that loses answers is asked three times after that, seconds each.
+/// How long a screen or a script waits for a command. A customer at the payment terminal takes up to two minutes, and a
+/// silent device is then retried three times, for seconds each.
 pub const COMMAND_DEADLINE: Duration = Duration::from_secs(240);
 
-/// Who a till lets in when the staff list does not have the number.
+/// What to do with an operator number that is not in the staff list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum UnknownOperators {
     #[default]
@@ -35,23 +35,23 @@ pub enum UnknownOperators {
     Allow,
 }
 
-/// A point of a receipt's way that is passed once: what stands before it is stored, what follows has not begun.
+/// A checkpoint in a receipt's life: everything before it is stored, and nothing after it has begun.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
 pub enum SagaStep {
     Open,
-    /// Where the terminal stood is stored; it was not asked yet.
+    /// The terminal's state is stored; the request is not sent yet.
     TerminalAsked,
-    /// The terminal moved the money; nothing of it is stored yet.
+    /// The terminal has moved the money; the result is not stored yet.
     TerminalAnswered,
-    /// The number of an account's operation is stored; nobody was asked yet.
+    /// The id of the account operation is stored; the request is not sent yet.
     AccountAsked,
-    /// The account said yes; nothing of it is stored yet.
+    /// The account has approved; the result is not stored yet.
     AccountAnswered,
     Paying,
     Paid,
     /// The device's baseline is stored; the device was not asked yet.
     Fiscalising,
-    /// The device made the document; nothing of it is stored yet.
+    /// The device has registered the document; the result is not stored yet.
     Registered,
     Fiscalised,
     Closed,
@@ -99,10 +99,10 @@ impl FromStr for SagaStep {
     }
 }
 
-/// Called at each step; a drill may end the process, or panic, there.
+/// Called at each step; a crash test may exit or panic there.
 pub type StepHook = Arc<dyn Fn(SagaStep) + Send + Sync>;
 
-/// Makes the driver of the fiscal device, anew for each life of the till.
+/// Creates the fiscal device's driver each time the till starts.
 pub type DeviceFactory = Arc<dyn Fn() -> Box<dyn FiscalDevice> + Send + Sync>;
 
 #[derive(Clone, derive_more::Debug)]
@@ -110,12 +110,12 @@ pub struct TillSettings {
     pub store: StoreId,
     pub till: TillId,
     pub unknown_operators: UnknownOperators,
-    /// None in a shop; tests and drills stop the till there.
+    /// `None` in production; crash tests use it to stop the till.
     #[debug(skip)]
     pub on_step: Option<StepHook>,
-    /// Nothing of it is real: it says so on paper and on the screen.
+    /// Training mode, shown on receipts and on the screen.
     pub training: bool,
-    /// Name and version of this program, which may not be ahead of the store's.
+    /// Name and version of this program, which must not be newer than the store's.
     pub software: String,
 }
 
@@ -135,38 +135,34 @@ impl TillSettings {
 /// Where views go. Nothing is built while nobody has a receiver.
 pub type ViewSender = Arc<watch::Sender<Option<Arc<TillView>>>>;
 
-/// A channel for views. It outlives the till's restarts: make it once a node.
+/// A channel for views. It outlives restarts of the till, so create it once per node.
 pub fn views() -> (ViewSender, watch::Receiver<Option<Arc<TillView>>>) {
     let (sender, receiver) = watch::channel(None);
     (Arc::new(sender), receiver)
 }
 
-/// Makes the driver of a payment terminal.
 pub type TerminalFactory = Arc<dyn Fn() -> Box<dyn PaymentTerminal> + Send + Sync>;
-/// Makes the driver of a scale.
 pub type ScaleFactory = Arc<dyn Fn() -> Box<dyn Scale> + Send + Sync>;
-/// Makes the driver of a receipt printer.
 pub type PrinterFactory = Arc<dyn Fn() -> Box<dyn ReceiptPrinter> + Send + Sync>;
 
-/// Makes somebody who takes part in receipts, anew for each life of the till.
+/// Creates a participant each time the till starts.
 pub type ParticipantFactory = Arc<dyn Fn() -> Box<dyn Participant> + Send + Sync>;
 
-/// What else stands on the counter. A till sells without any of it.
+/// Optional devices. A till can sell without any of them.
 #[derive(Clone, Default)]
 pub struct Counter {
-    /// Without one a card is a tender that the cashier answers for.
+    /// Without one, the cashier vouches for card payments.
     pub card_terminal: Option<TerminalFactory>,
     pub qr_terminal: Option<TerminalFactory>,
-    /// Rings when the cashier wants a terminal to stop.
+    /// Signalled when the cashier wants a terminal to stop.
     pub cancel: Cancel,
     pub scale: Option<ScaleFactory>,
     /// Without one, copies are printed by the fiscal device.
     pub printer: Option<PrinterFactory>,
-    /// Where the till plays shop.
     pub training: Option<TrainingGround>,
 }
 
-/// A place and devices for training, none of them real.
+/// A scratch folder and simulated devices for training.
 #[derive(Clone)]
 pub struct TrainingGround {
     /// Emptied at the beginning and at the end.
@@ -180,7 +176,7 @@ pub struct TillPorts {
     pub database: Database,
     pub catalogue: Catalogue,
     pub clock: Clock,
-    /// Where the databases lie.
+    /// The disk that holds the databases.
     pub disk: Disk,
     pub device: DeviceFactory,
     /// The node above, for receipts of other tills. None: returns by receipt are of this till's receipts only.
@@ -188,9 +184,9 @@ pub struct TillPorts {
     pub views: Option<ViewSender>,
     /// Rung when a document for the node above was committed.
     pub outbox_bell: Option<Bell>,
-    /// Whether the store knows where this till's database stands. None: there is no store.
+    /// Whether this till's database has been compared with the store's. `None`: there is no store.
     pub compared: Option<watch::Receiver<bool>>,
     pub counter: Counter,
-    /// Who takes part in receipts beside the till.
+    /// Features that take part in receipts.
     pub participants: Vec<ParticipantFactory>,
 }

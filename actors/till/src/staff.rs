@@ -1,4 +1,4 @@
-//! Who is at the till: PINs and cards, locking, rights, and a supervisor's grant for one act.
+//! Operators: PINs and cards, locking, rights, and a supervisor's grant for one action.
 
 use argon2::Argon2;
 use argon2::password_hash::PasswordVerifier;
@@ -19,13 +19,13 @@ use crate::desk::{Record, SignedOn};
 use crate::settings::UnknownOperators;
 use crate::store::Changes;
 
-/// Wrong PINs in a row after which the next try must wait.
+/// After this many wrong PINs in a row, the next attempt must wait.
 const PINS_FREE: u32 = 3;
-/// Wrong PINs in a row after which only a supervisor helps: a PIN of four digits is not found by trying.
+/// After this many wrong PINs in a row a supervisor must unblock the operator, so a four-digit PIN cannot be guessed.
 const PINS_MAX: u32 = 10;
 /// The first wait; each further wrong PIN doubles it.
 const PIN_WAIT_S: i64 = 5;
-/// A cashier who forgot is not kept for longer by the clock.
+/// The longest wait, so that a forgetful cashier is not locked out for long.
 const PIN_WAIT_MAX_S: i64 = 300;
 
 impl Books {
@@ -34,7 +34,7 @@ impl Books {
         let desk = self.desk();
         let other = desk.operator.as_ref().is_some_and(|before| before.number != operator.number);
         if other && self.receipt().is_some() {
-            // Somebody else's open receipt: a supervisor takes it over.
+            // Only a supervisor may take over somebody else's open receipt.
             let permissions = self.permissions(&operator.number).await?;
             if !permissions.allow(Asked::Right(Right::Approve)) {
                 return Err(refused(Refusal::Locked(self.operator_name())));
@@ -96,7 +96,7 @@ impl Books {
         Err(refused(refusal))
     }
 
-    /// After some wrong PINs a try must wait, after many a supervisor must help.
+    /// Enforces the wait after a few wrong PINs, and a supervisor's approval after many.
     async fn may_try(&mut self, number: &OperatorNumber) -> Result<(), TillError> {
         let Some(wrong) = self.desk().wrong_pins.get(number).copied() else { return Ok(()) };
         if wrong.count >= PINS_MAX {
@@ -113,7 +113,7 @@ impl Books {
         Ok(())
     }
 
-    /// The person with this number, whose PIN nobody asks: a line of a replay.
+    /// Looks up an operator without checking the PIN, for replays.
     pub(crate) async fn name_of(&self, number: OperatorNumber) -> Result<SignedOn, TillError> {
         match self.catalogue.operator(&number).await.map_err(not_read)? {
             Some(operator) => Ok(SignedOn { number, name: operator.name }),
@@ -136,8 +136,8 @@ impl Books {
         }
     }
 
-    /// May the operator do it? By right, or by a supervisor's grant, which is used up by what is answered: records and
-    /// documents that go with the act. Otherwise a supervisor is asked for.
+    /// Checks that the operator has the right or a supervisor's grant; otherwise asks for a supervisor. The returned
+    /// changes use up the grant and must be committed with the action.
     pub(crate) async fn permit(&mut self, asked: Asked) -> Result<Changes, TillError> {
         let number = self.signed_on()?.number.clone();
         if self.permissions(&number).await?.allow(asked) {
@@ -177,7 +177,7 @@ impl Books {
         Err(TillError::Asks(Ask::Approval { right: asked.right().name().to_owned() }))
     }
 
-    /// A supervisor's word for what somebody lacks the right to.
+    /// Records a supervisor's grant of `asked`.
     pub(crate) async fn grant(
         &mut self,
         asked: Asked,
@@ -231,7 +231,7 @@ impl Books {
     }
 }
 
-/// What a receipt keeps of a grant.
+/// The event that records a grant on the receipt.
 fn approved(grant: &Grant) -> Event {
     let Grant { asked, requester, approver, reason, .. } = grant.clone();
     Event::Approved(Approval { right: asked.right(), requester, approver, reason })
@@ -246,12 +246,12 @@ pub(crate) fn noted_grants(permitted: &Changes) -> Vec<Event> {
     used.collect()
 }
 
-/// What is kept of the text on a person's card.
+/// The stored form of the code on an operator's card.
 fn card_hash(text: &str) -> String {
     Sha256::digest(text.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Verifying takes tens of milliseconds on purpose, so it runs beside the actors.
+/// Verifying takes tens of milliseconds on purpose, so it runs off the actor's thread.
 async fn is_pin(pin: String, hash: String) -> bool {
     let verified = tokio::task::spawn_blocking(move || match PasswordHash::new(&hash) {
         Ok(hash) => Argon2::default().verify_password(pin.as_bytes(), &hash).is_ok(),

@@ -23,23 +23,23 @@ mod kept;
 
 pub(crate) use kept::*;
 
-/// SQLite's code for a disk that failed: what was being written may be there or not.
+/// SQLite's I/O error: the write may or may not have reached the disk.
 const SQLITE_IOERR: i32 = 10;
 const SQLITE_READONLY: i32 = 8;
 const SQLITE_CORRUPT: i32 = 11;
 const SQLITE_FULL: i32 = 13;
 const SQLITE_NOTADB: i32 = 26;
-/// Entries of one INSERT; a receipt that is paid in cash has three.
+/// Most entries per INSERT; a receipt that is paid in cash has three.
 const INSERT_ROWS_MAX: usize = 8;
 
-/// Where the till stands. The row is written when more than the head changes; the head is that of the journal.
+/// The till's persistent state. Its row is written only when more than the journal's head changes.
 #[derive(Clone, Debug)]
 pub(crate) struct Standing {
     pub(crate) head: Head,
     /// The entry at which the open receipt begins.
     pub(crate) receipt_from: Option<u64>,
     pub(crate) desk: Desk,
-    /// The latest time of any entry, in milliseconds since 1970: the clock is not before it.
+    /// The latest time of any entry, in milliseconds since 1970. The clock must not be behind it.
     pub(crate) latest_ms: Option<i64>,
 }
 
@@ -53,7 +53,7 @@ struct StandingRow {
     latest_ms: Option<i64>,
 }
 
-/// A receipt that ended, with its place in the shift.
+/// A receipt that has ended, and how.
 #[derive(Clone, Debug)]
 pub(crate) struct Ended {
     pub(crate) receipt: v1::Receipt,
@@ -64,7 +64,7 @@ pub(crate) struct Ended {
 pub(crate) enum How {
     Closed,
     Cancelled,
-    /// Put aside under this name.
+    /// Parked under this name.
     Parked(String),
 }
 
@@ -74,9 +74,9 @@ pub(crate) struct Changes {
     pub(crate) records: Vec<Record>,
     pub(crate) ended: Option<Ended>,
     pub(crate) documents: Vec<Document>,
-    /// A receipt that was put aside here and goes on in another one.
+    /// A parked receipt that was recalled.
     pub(crate) taken: Option<ReceiptId>,
-    /// A closed receipt that is printed once more.
+    /// The number of a receipt that was reprinted.
     pub(crate) copied: Option<u64>,
 }
 
@@ -91,7 +91,7 @@ impl Changes {
         self
     }
 
-    /// These, and then those.
+    /// Appends `then`.
     pub(crate) fn and(mut self, then: Changes) -> Changes {
         self.records.extend(then.records);
         self.documents.extend(then.documents);
@@ -121,7 +121,7 @@ async fn last_at_ms(connection: &impl ConnectionTrait) -> Result<Option<i64>, Db
 pub(crate) async fn load(connection: &impl ConnectionTrait) -> Result<(Standing, Option<Receipt>), DbErr> {
     let head = last_head(connection).await?;
     let last_ms = last_at_ms(connection).await?;
-    // The journal may have begun with entries that moved nothing else: a device's shift that was not ours, for one.
+    // The journal may have entries before there is a state row, for example after closing a stray shift.
     let Some(row) = state::<StandingRow>(connection, 1).await? else {
         return Ok((Standing { head, receipt_from: None, desk: Desk::new(), latest_ms: last_ms }, None));
     };
@@ -163,7 +163,7 @@ pub(crate) async fn commit(
         || changes.copied.is_some()
         || !changes.documents.is_empty();
     if !more && (1..=INSERT_ROWS_MAX).contains(&entries.len()) {
-        // One statement is a transaction by itself, in one turn of the database's thread instead of three.
+        // A single statement is its own transaction: one round trip to the database thread instead of three.
         let insert = insert_entries(entries).map_err(CommitError::Aborted)?;
         let stored = database.writer.execute_raw(insert).await;
         return stored.map(|_| ()).map_err(|error| match primary_code(&error) {
@@ -178,7 +178,7 @@ pub(crate) async fn commit(
         return Err(CommitError::Aborted(error));
     }
     transaction.commit().await.map_err(|error| match primary_code(&error) {
-        // Without its last page in the log a transaction is not there.
+        // A transaction whose last page did not reach the log is not committed.
         Some(SQLITE_FULL) => CommitError::Aborted(error),
         _ => CommitError::Unknown(error),
     })
@@ -229,7 +229,7 @@ pub(crate) async fn write_standing(writes: &mut Writes<'_>, standing: &Standing)
     write_state(writes, 1, to_body(&row)).await
 }
 
-/// A note for the till: it was given back documents and has not looked at its registrar yet.
+/// Notes that documents were restored and the fiscal device has not been checked yet.
 pub(crate) async fn keep_taken_back(writes: &mut Writes<'_>, taken: &TakenBack) -> Result<(), DbErr> {
     write_state(writes, 2, to_body(taken)).await
 }
@@ -248,15 +248,14 @@ async fn write_state(writes: &mut Writes<'_>, id: i64, body: Vec<u8>) -> Result<
     writes.add(statement(sql, [id.into(), body.into()])).await
 }
 
-/// A parked receipt goes on in another. One of another till has no row here yet: it is remembered, so that nobody takes it
-/// up here a second time.
+/// Marks a parked receipt as recalled. One from another till gets a new row, so that it cannot be recalled here twice.
 pub(crate) async fn take_up(writes: &mut Writes<'_>, taken: ReceiptId, at_ms: i64) -> Result<(), DbErr> {
     let sql = "INSERT INTO put_aside (uid, taken, at_ms, name, body) VALUES ($1, 1, $2, '', $3) \
                ON CONFLICT (uid) DO UPDATE SET taken = 1";
     writes.add(statement(sql, [taken.to_string().into(), at_ms.into(), Vec::<u8>::new().into()])).await
 }
 
-/// What a person at the till is told of a database that fails, and what to do.
+/// Describes a database failure to the cashier, with what to do about it.
 pub fn sentence(error: &DbErr) -> String {
     match primary_code(error) {
         Some(SQLITE_FULL) => {
@@ -274,7 +273,7 @@ pub fn sentence(error: &DbErr) -> String {
     }
 }
 
-/// The first byte of SQLite's answer, if it was SQLite that refused.
+/// SQLite's primary result code, if the error came from SQLite.
 fn primary_code(error: &DbErr) -> Option<i32> {
     let (DbErr::Exec(RuntimeErr::SqlxError(error))
     | DbErr::Query(RuntimeErr::SqlxError(error))
@@ -360,7 +359,7 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &Ended) -> Resul
     Ok(())
 }
 
-/// Units that are gone with a sale, or are back with a return.
+/// Records marked units as sold, or as available again after a return.
 async fn write_marks(writes: &mut Writes<'_>, receipt: &v1::Receipt) -> Result<(), DbErr> {
     for mark in receipt.lines.iter().filter(|line| !line.voided).filter_map(|line| line.mark.as_ref()) {
         let written = match receipt.kind {
@@ -394,7 +393,7 @@ fn entry(row: &QueryResult) -> Result<Entry, DbErr> {
     })
 }
 
-/// The end of the journal as it lies there.
+/// The head of the journal as stored.
 async fn last_head(connection: &impl ConnectionTrait) -> Result<Head, DbErr> {
     let sql = "SELECT seq, hash FROM journal ORDER BY seq DESC LIMIT 1";
     let row = connection.query_one_raw(statement(sql, [])).await?;
@@ -416,24 +415,24 @@ pub(crate) async fn receipt_from(connection: &impl ConnectionTrait) -> Result<Op
     Ok(state::<StandingRow>(connection, 1).await?.and_then(|row| row.receipt_from))
 }
 
-/// What the first entry that is kept follows.
+/// The head before the oldest entry that is still kept.
 pub(crate) async fn journal_begins_after(connection: &impl ConnectionTrait) -> Result<Head, DbErr> {
     let row: Option<(u64, [u8; 32])> = state(connection, 3).await?;
     Ok(row.map_or(Head::START, |(sequence, hash)| Head { sequence, hash: Hash(hash) }))
 }
 
-/// A head that the journal had at least, as the standing has it: an end that was cut off is missed.
+/// The head saved in the state row. The journal reached at least this far, which reveals a truncated end.
 pub(crate) async fn written_head(connection: &impl ConnectionTrait) -> Result<Head, DbErr> {
     let row: Option<StandingRow> = state(connection, 1).await?;
     Ok(row.map_or(Head::START, |row| Head { sequence: row.sequence, hash: Hash(row.hash) }))
 }
 
-/// For the files of a till, which are SQLite's.
+/// A till's databases are always SQLite.
 pub(crate) fn statement(sql: &str, values: impl IntoIterator<Item = Value>) -> Statement {
     Statement::from_sql_and_values(DbBackend::Sqlite, sql, values)
 }
 
-/// What the column `body` holds.
+/// Decodes the column `body`.
 pub(crate) fn body<T: DeserializeOwned>(row: &QueryResult) -> Result<T, DbErr> {
     from_body(&row.try_get::<Vec<u8>>("", "body")?).map_err(unreadable)
 }
@@ -447,7 +446,7 @@ fn unsigned(number: i64) -> Result<u64, DbErr> {
 }
 
 fn hash(bytes: Vec<u8>) -> Result<Hash, DbErr> {
-    bytes.try_into().map(Hash).map_err(|_| unreadable("a hash of another length"))
+    bytes.try_into().map(Hash).map_err(|_| unreadable("a hash has the wrong length"))
 }
 
 pub(crate) fn unreadable(error: impl std::fmt::Display) -> DbErr {

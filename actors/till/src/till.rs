@@ -1,7 +1,7 @@
-//! The actor: a till made of its parts, to which it hands messages on.
+//! The till actor: owns the parts and routes messages to them.
 //!
-//! A restart keeps everything that was committed: the open receipt, the shift, what was begun on the device. It loses the
-//! input that was being worked on, which was then not committed. Whoever sent it looks at the view before asking again.
+//! A restart keeps everything that was committed: the open receipt, the shift, the pending device operation. It loses
+//! only the uncommitted command in progress, whose sender must check the view before retrying.
 
 use std::sync::Arc;
 
@@ -31,9 +31,10 @@ use crate::view::mode;
 #[rtype(result = "Arc<TillView>")]
 pub struct ShowTill;
 
-/// Finish what the last life had begun.
+/// Finish what a restart interrupted.
 ///
-/// Sender: the till itself, when it starts: a long receipt takes its device longer than a start may take. Repeat: yes.
+/// Sender: the till itself at start-up, because fiscalising a long receipt can exceed the start-up deadline. Repeat:
+/// yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
 struct FinishBegun;
@@ -47,11 +48,11 @@ pub struct Till {
     pub(crate) comparison: Comparison,
     pub(crate) training: Training,
     pub(crate) views: Option<ViewSender>,
-    /// Of the view.
+    /// The version of the view.
     pub(crate) version: u64,
 }
 
-/// What an operator sees of a till: no names, no goods.
+/// What monitoring shows of a till: no names, no goods.
 #[derive(Clone, Debug, Serialize)]
 pub struct TillState {
     pub mode: TillMode,
@@ -64,7 +65,7 @@ pub struct TillState {
 }
 
 impl Till {
-    /// How a supervised till is built, each time anew from its database.
+    /// Builds a supervised till from its database, on every start and restart.
     pub fn factory(
         settings: TillSettings,
         ports: TillPorts,
@@ -75,7 +76,7 @@ impl Till {
         }
     }
 
-    /// Read where the till stood. What it had begun with its device is finished by the first message.
+    /// Loads the till's state. A pending device operation is finished by the first message.
     pub async fn open(settings: TillSettings, ports: TillPorts) -> Result<Till, StartError> {
         let books = Books::open(settings, &ports).await.map_err(|error| StartError::new(store::sentence(&error)))?;
         let mut till = Till {
@@ -127,18 +128,18 @@ impl Actor for Till {
 impl Handle<FinishBegun> for Till {
     async fn handle(&mut self, _: FinishBegun, _: &Scope<Till>) {
         if self.comparison.settle(&mut self.books, &mut self.devices).await.is_err() {
-            // What an old copy had begun was finished long ago.
+            // The database may be an old backup, whose pending work was finished long ago.
             return;
         }
         if let Err(error) = self.accounts.settle_asked(&mut self.books).await {
-            tracing::warn!(%error, "what an account was asked for is not given back yet");
+            tracing::warn!(%error, "cannot release an interrupted authorisation yet");
         }
         if self.books.owes() {
             self.finish_what_was_begun().await;
         }
-        // The last life may have ended between a line and what others made of it.
+        // The till may have stopped after adding a line but before participants reacted to it.
         if let Err(error) = self.participants.lines_changed(&mut self.books).await {
-            tracing::warn!(%error, "whoever takes part in the open receipt did not look at it");
+            tracing::warn!(%error, "a participant failed to process the open receipt");
         }
         self.show();
     }

@@ -1,6 +1,6 @@
-//! Playing shop: a till within the till, with a database and devices that are not real. Nothing of it is sent or kept.
+//! Training: a second till inside the real one, with a scratch database and simulated devices. Nothing is sent or kept.
 //!
-//! A till that dies while it trains comes back as the real one: training is not restored.
+//! After a crash in training the real till comes back: training is not restored.
 
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
@@ -17,12 +17,12 @@ use crate::till::Till;
 
 pub(crate) struct Training {
     ground: Option<TrainingGround>,
-    /// The till that plays shop, while it does.
+    /// The training till, while training is on.
     till: Option<Box<Till>>,
 }
 
 impl Training {
-    /// What was trained before is gone, also after a life that ended in it.
+    /// Deletes earlier training data, which a crash may have left behind.
     pub(crate) fn new(ground: Option<TrainingGround>) -> Training {
         let training = Training { ground, till: None };
         training.clear();
@@ -37,13 +37,12 @@ impl Training {
         if let Some(ground) = &self.ground
             && let Err(error) = empty(ground)
         {
-            tracing::warn!(%error, "the place for training is not emptied");
+            tracing::warn!(%error, "cannot empty the training folder");
         }
     }
 }
 
 impl Till {
-    /// A command while training.
     pub(crate) async fn in_training(&mut self, command: TillCommand) -> Result<TillReply, TillError> {
         match (command, &mut self.training.till) {
             (TillCommand::Train { on: true }, Some(_)) => Err(refused(Refusal::Training)),
@@ -62,7 +61,7 @@ impl Till {
         let permitted = books.permit(Asked::Right(Right::Train)).await?;
         let note = books.audit(AuditKind::TrainingBegan, String::new(), String::new());
         books.commit(permitted.and(Changes::of(vec![Record::TrainingBegan]).noting(note))).await?;
-        // The cashier has one key to stop a terminal.
+        // The same cancel key must stop the simulated terminals.
         let counter =
             Counter { cancel: self.devices.cancel.clone(), training: None, ..ground.counter.as_ref().clone() };
         let till = training_till(books, ground, counter).await.map_err(|reason| TillError::NotStored { reason })?;
@@ -70,7 +69,7 @@ impl Till {
         Ok(TillReply::default())
     }
 
-    /// Leaving throws away whatever is open or put aside there.
+    /// Discards any open or parked training receipts.
     async fn end_training(&mut self) -> Result<TillReply, TillError> {
         let note = self.books.audit(AuditKind::TrainingEnded, String::new(), String::new());
         self.books.commit(Changes::of(vec![Record::TrainingEnded]).noting(note)).await?;

@@ -1,4 +1,4 @@
-//! What the till shows, drawn from where it stands.
+//! Builds the view from the till's state.
 
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ pub(crate) fn mode(books: &Books) -> TillMode {
 }
 
 impl Till {
-    /// Send the view to whoever listens.
+    /// Publishes the view, if there are subscribers.
     pub(crate) fn show(&mut self) {
         self.version += 1;
         if let Some(views) = &self.views
@@ -43,7 +43,7 @@ impl Till {
 
     pub(crate) fn view(&self) -> TillView {
         if let Some(training) = self.training.till() {
-            // Versions go on growing, so that no screen takes it for an old view.
+            // Keep the real till's version, so that no screen mistakes this for an old view.
             return TillView { version: self.version, training: true, ..training.view() };
         }
         let (books, dialogue, trouble) = (&self.books, &self.dialogue, self.devices.trouble.as_ref());
@@ -71,7 +71,7 @@ impl Till {
                 since: trouble.map(|trouble| trouble.since),
                 reason: trouble.map(|trouble| trouble.reason.clone()),
             },
-            // Whoever shows the view knows the line, and fills these in.
+            // Filled in by the node that shows the view, which knows the state of the connection.
             server: nothing_known,
             unsent: 0,
             oldest_unsent: None,

@@ -1,5 +1,5 @@
-//! Receipts that come all at once, from a replay. Decided to their payment before anything is
-//! stored, so that a refusal leaves nothing behind; then one commit to the device's baseline, and one that closes.
+//! Complete receipts from a replay. Everything up to payment is decided before anything is stored, so that a refusal
+//! leaves nothing behind. One commit then stores it with the device's baseline, and a second closes it.
 
 use domain::money::Money;
 use domain::receipt::{Input, NewLine, ReceiptKind, State, Tender};
@@ -23,9 +23,9 @@ use crate::store::Changes;
 use crate::till::Till;
 use crate::wire::sold;
 
-/// What a whole receipt is about.
+/// The contents of a whole receipt.
 struct Goods {
-    /// Whose goods come back.
+    /// The sale that is being returned.
     sale: Option<FoundReceipt>,
     lines: Vec<NewLine>,
     customer: Option<String>,
@@ -55,7 +55,7 @@ impl Till {
             None => whole_lines(books, lines).await?,
         };
         let kind = if of.is_some() { ReceiptKind::Return } else { kind };
-        // No terminal is asked: a line of a replay says that it was paid.
+        // No terminal is used: the script says that the receipt was paid.
         let tenders = tenders.into_iter().map(|tender| Tender::new(tender.tender, tender.amount)).collect();
         let customer = customer.map(|number| customer_digits(&number)).transpose().map_err(refused)?;
         let goods = Goods { sale: back_of, lines, customer };
@@ -125,7 +125,7 @@ async fn whole_lines(books: &Books, lines: Vec<WholeLine>) -> Result<Vec<NewLine
         let complete = line.price.is_some() && line.name.is_some() && line.vat.is_some();
         let item = if complete { None } else { books.catalogue.by_code(&line.code).await.map_err(not_read)? };
         if item.as_ref().is_some_and(|item| item.gift_card) {
-            // Nobody says which card it is.
+            // A whole receipt has no field for the gift card's number.
             return Err(refused(Refusal::NoGiftCard));
         }
         made.push(goods::line(books, line, item)?);

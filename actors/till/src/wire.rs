@@ -1,4 +1,4 @@
-//! Domain values as they are kept and sent.
+//! Converts domain values to and from the forms that are stored and sent.
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::journal::Head;
@@ -18,7 +18,7 @@ pub(crate) fn tender(tender: &Tender) -> v1::Tender {
     v1::Tender { tender: tender.kind, amount: tender.amount, proof: tender.proof.clone() }
 }
 
-/// Tenders that were not given back.
+/// Tenders that were not reversed.
 pub(crate) fn tenders(receipt: &Receipt) -> Vec<v1::Tender> {
     let stands = |tender: &&Tender| !tender.amount.is_zero() || receipt.total().is_zero();
     receipt.tenders().iter().filter(stands).map(tender).collect()
@@ -43,7 +43,7 @@ fn percent(hundredths: u32) -> String {
     VatRate::Percent { hundredths }.to_string()
 }
 
-/// A discount as it was written down.
+/// Reads a stored discount.
 pub(crate) fn discount_of(discount: &v1::ManualDiscount) -> Option<Discount> {
     let by = match (&discount.percent, discount.amount) {
         (Some(percent), _) => match percent.parse() {
@@ -140,20 +140,20 @@ pub(crate) fn receipt(
     }
 }
 
-/// The lines of a sale, with what came back of each.
+/// The lines of a sale, with the quantity already returned of each.
 pub(crate) fn sold(found: &v1::FoundReceipt) -> Vec<SoldLine> {
     found
         .receipt
         .lines
         .iter()
-        // A gift card that was sold is spent, not brought back.
+        // A sold gift card cannot be returned.
         .filter(|line| !line.voided && !line.load)
         .map(|line| SoldLine {
             line: line.line,
             code: line.code.clone(),
             name: line.name.clone(),
             quantity: line.quantity,
-            // Receipts of earlier versions do not say it: what is no whole number of pieces was weighed.
+            // Receipts of earlier versions have no unit; a fractional quantity must have been weighed.
             unit: if line.quantity.is_whole() { line.unit } else { Unit::Kilogram },
             price: line.unit_price,
             off: if line.off.is_empty() { parts_of(line.discount, line.points) } else { line.off.clone() },
@@ -166,7 +166,7 @@ pub(crate) fn sold(found: &v1::FoundReceipt) -> Vec<SoldLine> {
         .collect()
 }
 
-/// How much of a sold line came back.
+/// How much of a sold line was returned.
 pub(crate) fn returned(found: &v1::FoundReceipt, line: u32) -> Quantity {
     found.returned.iter().filter(|returned| returned.line == line).map(|returned| returned.quantity).sum()
 }

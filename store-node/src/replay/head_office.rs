@@ -25,7 +25,7 @@ impl TryFrom<Map<String, Value>> for ItemAct {
 
     fn try_from(mut fields: Map<String, Value>) -> Result<ItemAct, serde_json::Error> {
         let mut known: Vec<&str> = FIELDS.iter().map(|field| field.name).collect();
-        // Where refusals have always listed it.
+        // Keep its position in the error message stable.
         known.insert(11, "deleted");
         if let Some(strange) = fields.keys().find(|name| !known.contains(&name.as_str())) {
             let known = known.join("`, `");

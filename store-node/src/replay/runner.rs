@@ -351,7 +351,7 @@ impl Runner {
                 return Ok(TillReply { receipt: Some(Box::new(receipt)), change, ..TillReply::default() });
             }
         }
-        Err(Failure::Node(anyhow::anyhow!("till {store}/{till} died {ATTEMPTS_MAX} times under one operation")))
+        Err(Failure::Node(anyhow::anyhow!("till {store}/{till} died {ATTEMPTS_MAX} times during one operation")))
     }
 
     pub(super) fn receipt_of(&self, of: &str) -> Result<ReceiptId, Failure> {

@@ -1,8 +1,8 @@
-//! Everything a cashier can do at the receipt and at the payment, once: name, keys, words and text. Key handling, the
-//! bottom line, the help and the menu are made from this list.
+//! The one list of a cashier's actions on the sale and payment screens, with their names, keys, command words and
+//! texts. Key handling, the bottom line, the help and the menu are built from it.
 //!
-//! A word is typed like a code and ended with Enter, so that a programmable keyboard can send it; a number may stand before
-//! it ("500НАЛ") or after it ("VD 3"). Capitals do not matter.
+//! A command word is typed like a code and ended with Enter, so that a programmable keyboard can send it. A number may
+//! come before it ("500НАЛ") or after it ("VD 3"). Case does not matter.
 
 use domain::tender::TenderKind;
 
@@ -41,11 +41,11 @@ pub enum Act {
     Away,
     Break,
     SignOff,
-    // At the payment.
+    // On the payment screen.
     Pay(TenderKind),
-    /// Points off the lines.
+    /// Redeem points.
     Burn,
-    /// What was taken from an account last goes back.
+    /// Undo the last debit from an account.
     GiveBack,
     /// Cash, whose change is taken in points.
     ChangeToPoints,
@@ -68,11 +68,11 @@ impl On {
 
 pub struct Known {
     pub act: Act,
-    /// By which the shop binds a key or a word to it.
+    /// The name used in the shop's key bindings.
     pub name: &'static str,
     pub on: On,
     pub keys: &'static [&'static str],
-    /// Its digit in the cashier's menu. Digits stay the same for life: fingers know them.
+    /// Its digit in the cashier's menu. Never change one: cashiers know them by heart.
     pub digit: Option<char>,
     pub words: &'static [&'static str],
     /// Key of its text.

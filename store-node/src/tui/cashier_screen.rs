@@ -1,8 +1,8 @@
 //! The screen as a supervised actor: keys, scans and views in, commands and frames out.
 //!
-//! It owns the terminal and what is half typed, nothing else. A restart takes the terminal anew and finds the receipt as
-//! the till has it. Inputs wait in one bounded queue; a command is asked and its answer awaited before the next is taken.
-//! One key does not wait: Esc while a payment terminal is at work.
+//! It owns only the terminal and half-typed input. After a restart it reopens the terminal and shows the till's current
+//! receipt. Inputs wait in one bounded queue, and each command is answered before the next input is handled. Only Esc
+//! skips the queue, while a payment terminal is busy.
 
 mod finding;
 mod session;
@@ -34,15 +34,15 @@ use super::display::{Console, Display, TimedKey};
 use super::texts::Language;
 use session::Session;
 
-/// Codes on their way from the mailbox to the session, which takes them at once.
+/// Capacity of the scan channel from the mailbox to the session, which drains it at once.
 const SCANS_MAX: usize = 16;
 
 /// Finds goods by a part of their name or the beginning of their code.
 pub type Finder = Arc<dyn Fn(String) -> BoxFuture<'static, Vec<Item>> + Send + Sync>;
-/// A section of the shop's settings as it is now; looked at about once a second.
+/// Returns the current value of a settings section; polled about once a second.
 pub type Setting<S> = Arc<dyn Fn() -> S + Send + Sync>;
 
-/// What the shop may choose, and what the screen reaches beside the till.
+/// The screen's settings, and what it uses besides the till.
 #[derive(Clone)]
 pub struct ScreenOptions {
     pub language: Language,
@@ -73,7 +73,7 @@ impl Default for ScreenOptions {
     }
 }
 
-/// What the screen talks with.
+/// The screen's connections.
 #[derive(Clone)]
 struct Wires {
     till: ActorRef<TillCommand>,
@@ -83,18 +83,18 @@ struct Wires {
     options: ScreenOptions,
 }
 
-/// What comes from a terminal, and from a scanner beside it.
+/// An event from the terminal or from a separate scanner.
 #[derive(Clone, Debug)]
 enum Heard {
     Key(KeyEvent, Instant),
     Scan(String),
-    /// The window has another size.
     Resized,
 }
 
 type Keys = Pin<Box<dyn Stream<Item = io::Result<Heard>>>>;
 
-/// A scanner that does not type has read a code. Sender: [`crate::scanner`]. Answer: none. Repeat: no, it is a second scan.
+/// A code from a scanner that is not a keyboard wedge. Sender: [`crate::scanner`]. Answer: none. Repeat: no, it would
+/// be a second scan.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "()")]
 pub struct Scanned(pub String);
@@ -105,7 +105,7 @@ pub struct CashierScreen {
     state: Rc<RefCell<ScreenState>>,
 }
 
-/// What an operator sees of a screen: no goods and no money.
+/// What monitoring shows of a screen: no goods and no money.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ScreenState {
     pub language: Language,
@@ -113,13 +113,14 @@ pub struct ScreenState {
     pub commands_sent: u64,
     pub refusals_unread: usize,
     pub frames: u64,
-    /// From giving a scan to the till to its line on the screen.
+    /// The time from sending a scan to the till until its line is on the screen.
     pub scan_to_line_us_last: u64,
     pub scan_to_line_us_max: u64,
 }
 
 impl CashierScreen {
-    /// A screen on the terminal of this process. `quit` becomes true when the cashier asks to leave, or the terminal is gone.
+    /// A screen on the terminal of this process. `quit` becomes true when the cashier asks to leave, or the terminal is
+    /// gone.
     pub fn spec(
         path: impl Into<String>,
         till: ActorRef<TillCommand>,
@@ -176,7 +177,7 @@ impl CashierScreen {
     }
 }
 
-/// The keys among what a terminal says.
+/// Keeps key and resize events, and drops the rest.
 async fn heard(event: io::Result<Event>) -> Option<io::Result<Heard>> {
     match event {
         Ok(Event::Key(key)) => Some(Ok(Heard::Key(key, Instant::now()))),

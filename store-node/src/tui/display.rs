@@ -18,7 +18,7 @@ pub trait Display {
     fn bell(&mut self) -> io::Result<()>;
 }
 
-/// The process's own terminal, taken over for as long as this lives; given back as it was, also when unwinding.
+/// The process's own terminal. It is restored on drop, also during a panic.
 #[derive(Debug)]
 pub struct Console {
     terminal: Terminal<CrosstermBackend<Stdout>>,
@@ -27,7 +27,7 @@ pub struct Console {
 impl Console {
     pub fn open() -> io::Result<Console> {
         terminal::enable_raw_mode()?;
-        // `Terminal::clear` asks where the cursor is, and a plain terminal on a cable never answers that.
+        // `Terminal::clear` queries the cursor position, and a plain serial terminal never answers that.
         let clear = terminal::Clear(terminal::ClearType::All);
         let opened = execute!(stdout(), terminal::EnterAlternateScreen, clear)
             .and_then(|()| Terminal::new(CrosstermBackend::new(stdout())));
@@ -47,7 +47,7 @@ impl Drop for Console {
     }
 }
 
-/// If this fails the terminal is gone, and with it the one who could be told.
+/// If this fails the terminal is gone, so there is nowhere to report the error.
 fn give_back() {
     execute!(stdout(), terminal::LeaveAlternateScreen, cursor::Show).ok();
     terminal::disable_raw_mode().ok();

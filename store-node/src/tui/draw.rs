@@ -1,5 +1,5 @@
-//! Puts a view-model into cells. Nothing moves between the screens: the last line and the total stand where they always do,
-//! and a refusal has its own line, so that it pushes nothing away. A taller terminal shows more of the receipt.
+//! Draws a view-model. The layout is the same on every screen: the last line and the total never move, and a refusal
+//! has its own line, so that it displaces nothing. A taller terminal shows more of the receipt.
 
 mod dialog;
 mod digits;
@@ -16,11 +16,11 @@ use ratatui::widgets::{Block, Paragraph, Widget, Wrap};
 
 use super::model::{LightModel, Message, MessageKind, Mood, Prompt, ViewModel};
 
-/// The floor: a text console of 25 lines.
+/// The smallest supported size: a text console of 25 lines.
 pub const WIDTH_MIN: u16 = 80;
 pub const HEIGHT_MIN: u16 = 25;
 
-/// A window this wide has the goods on keys beside the receipt, in so many columns.
+/// From this window width on, the quick keys are shown beside the receipt, in `PANEL` columns.
 const PANEL_FROM: u16 = 110;
 const PANEL: u16 = 28;
 
@@ -121,7 +121,7 @@ fn frame(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
     }
 }
 
-/// A rule across the frame; while training the word stands in it again and again.
+/// A rule across the frame; in training it repeats the word for training.
 fn rule(training: &str, columns: u16) -> String {
     let plain = "─".repeat(usize::from(columns));
     if training.is_empty() {
@@ -150,7 +150,7 @@ fn keys(model: &ViewModel, room: u16) -> Line<'static> {
     Line::from(spans)
 }
 
-/// Goods on keys: what to type, and the label.
+/// The quick keys: what to type, and the label.
 fn quick(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
     let inside = Rect { x: area.x + 2, width: area.width.saturating_sub(2), ..area };
     for (y, (key, label)) in (inside.y..inside.bottom()).zip(&model.quick) {
@@ -173,7 +173,7 @@ fn message(message: &Message, area: Rect, buffer: &mut Buffer) {
     put_right(&message.way_out, area, 0, style, buffer);
 }
 
-/// The input line; where its cursor is, if it has one.
+/// Draws the input line. Returns the cursor position if the line is active.
 fn prompt(prompt: &Prompt, area: Rect, buffer: &mut Buffer) -> Option<Position> {
     buffer.set_string(area.x, area.y, "▸", STRONG);
     let room = area.width.saturating_sub(3 + width(&prompt.busy));
@@ -192,7 +192,7 @@ fn prompt(prompt: &Prompt, area: Rect, buffer: &mut Buffer) -> Option<Position> 
     prompt.active.then_some(cursor)
 }
 
-/// The colour of a mood, and that of words on it.
+/// The colour of a mood, and the colour of text on it.
 fn colours(mood: Mood) -> [Color; 2] {
     match mood {
         Mood::Sale => [Color::Cyan, Color::Black],
@@ -225,7 +225,7 @@ fn status(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
     put_right(&model.unsent, area, 0, Style::new(), buffer);
 }
 
-/// The words behind the lights, the longest cut until all lights fit: a light must be seen, its reason may be shortened.
+/// The texts after the status lights. The longest is shortened until all lights fit.
 fn details(lights: &[LightModel], room: u16) -> Vec<String> {
     let mut details: Vec<String> = lights.iter().map(|light| light.detail.clone()).collect();
     let shapes: u16 = lights.iter().map(|light| width(&light.word) + 4).sum();
@@ -255,7 +255,7 @@ pub(super) fn cut(text: &str, room: u16) -> String {
     if room > 0 { kept + "…" } else { kept }
 }
 
-/// The end of `text` in at most `room` columns: of what is typed the last is watched.
+/// The end of `text` in at most `room` columns, so that the last characters typed stay visible.
 fn cut_front(text: &str, room: u16) -> String {
     let mut from = 0;
     while width(&text[from..]) > room {

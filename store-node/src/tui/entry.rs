@@ -3,7 +3,8 @@
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-/// Longest line that may be typed or scanned, in characters: a marking code has under 150, the QR code of a receipt under 120.
+/// Longest line that may be typed or scanned, in characters: a marking code has under 150, the QR code of a receipt
+/// under 120.
 pub const ENTRY_CHARS_MAX: usize = 256;
 
 /// A line being typed. Edited only at its end: a cashier corrects by erasing, not by moving in the line.
@@ -36,7 +37,7 @@ impl Entry {
         self.0.clear();
     }
 
-    /// Another text in its place, as much of it as fits.
+    /// Replaces the text, truncating it if necessary.
     pub fn set(&mut self, text: &str) {
         self.0 = text.chars().take(ENTRY_CHARS_MAX).collect();
     }
@@ -50,14 +51,14 @@ impl Entry {
     }
 }
 
-/// A line of the sale screen, understood.
+/// A parsed input line of the sale screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Keyed {
-    /// `3*`: a quantity for a line that is there.
+    /// `3*`: a new quantity for an existing line.
     Quantity(Quantity),
     /// `code` or `3*code`.
     Code { data: String, quantity: Option<Quantity> },
-    /// What stands before `*` is not a quantity above zero.
+    /// The text before `*` is not a positive quantity.
     BadQuantity,
 }
 
@@ -79,7 +80,7 @@ pub fn amount(text: &str) -> Option<Money> {
     text.replace(',', ".").parse().ok().filter(|amount: &Money| !amount.is_negative())
 }
 
-/// A per cent above zero, in hundredths of it.
+/// A positive percentage, in hundredths.
 pub fn hundredths(text: &str) -> Option<u32> {
     let percent = amount(text).filter(|percent| percent.is_positive())?;
     u32::try_from(percent.minor()).ok().filter(|hundredths| *hundredths <= 10_000)

@@ -1,4 +1,4 @@
-//! Keys written down: `3*4600000000015<Enter><+>500<Enter>`, and a keyboard that presses them without a terminal.
+//! Key notation (`3*4600000000015<Enter><+>500<Enter>`), and a keyboard that presses such keys without a terminal.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -12,7 +12,9 @@ use super::texts::{Language, Texts};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeysError {
-    #[error("\"<{0}>\" is not a key: <Enter>, <Esc>, <F1> to <F12>, <+>, <Del>, <Up>, <Ctrl+L> and the like are")]
+    #[error(
+        "\"<{0}>\" is not a key: <Enter>, <Esc>, <F1> to <F12>, <+>, <Del>, <Up>, <Ctrl+L> and the like are expected"
+    )]
     Unknown(String),
     #[error("a \"<\" has no \">\" after it; the character itself is written \"<lt>\"")]
     Unclosed,
@@ -35,7 +37,7 @@ pub fn parse(text: &str) -> Result<Vec<KeyEvent>, KeysError> {
     Ok(keys)
 }
 
-/// Keys by their names in any capitals; the first is the one that is shown.
+/// Names of keys, in any case; the first is the one that is shown.
 const NAMES: [(KeyCode, &[&str]); 17] = [
     (KeyCode::Enter, &["Enter", "CR", "Return"]),
     (KeyCode::Esc, &["Esc", "Escape"]),
@@ -95,12 +97,12 @@ pub enum Outcome {
     Answered { command: TillCommand, answer: Result<TillReply, TillError> },
     /// The screen itself refused; the till was not asked.
     Refused { code: String, text: String },
-    /// The way out was asked for and confirmed.
+    /// The cashier asked to leave and confirmed it.
     Left,
 }
 
-/// The reducers of the screen without a terminal: each key is taken when everything before it is done, as if a patient
-/// person pressed it. What is half typed stays for the next call.
+/// The screen's reducers without a terminal. Each key is handled after the one before it has finished. Half-typed input
+/// is kept for the next call.
 #[derive(Debug, Default)]
 pub struct Keyboard {
     screen: Screen,
@@ -156,7 +158,7 @@ impl Keyboard {
         for input in inputs {
             let refusals_before = self.screen.refusals.len();
             match self.screen.reduce(&view, input) {
-                // A terminal without a screen has nobody at work beside it: no search answers, no terminal is stopped.
+                // Nothing runs in the background here: no search is answered and no terminal is stopped.
                 None | Some(Action::Search(_) | Action::CancelTerminal) => {}
                 Some(Action::Leave) => outcomes.push(Outcome::Left),
                 Some(Action::Bell) => {

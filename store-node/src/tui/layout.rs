@@ -1,9 +1,10 @@
-//! What a scanner meant that types on a keyboard set to another layout: the characters on the same keys of a Latin one.
+//! Corrects scans from a keyboard-wedge scanner when the keyboard layout is Cyrillic, by mapping each key back to
+//! Latin.
 //!
-//! Only what holds a letter of a Cyrillic layout is read so; signs are then on other keys too ("?" is "&", "." is "/").
-//! Digits are where they were. What people type by hand is never changed.
+//! Only scans that contain a Cyrillic letter are converted. Punctuation then moves too ("?" is "&", "." is "/"); digits
+//! do not. What people type by hand is never changed.
 
-/// Letters of the keys from "q" to "/" and of the key left of "1", without and with Shift, and what Latin keys say there.
+/// The characters of each layout on the keys from "q" to "/" and the key left of "1", without and with Shift.
 pub const LATIN: &str = "qwertyuiop[]asdfghjkl;'zxcvbnm,./`QWERTYUIOP{}ASDFGHJKL:\"ZXCVBNM<>?~@#$^&|\\";
 pub const RUSSIAN: &str = "йцукенгшщзхъфывапролджэячсмитьбю.ёЙЦУКЕНГШЩЗХЪФЫВАПРОЛДЖЭЯЧСМИТЬБЮ,Ё\"№;:?/\\";
 pub const UKRAINIAN: &str = "йцукенгшщзхїфівапролджєячсмитьбю.'ЙЦУКЕНГШЩЗХЇФІВАПРОЛДЖЄЯЧСМИТЬБЮ,₴\"№;:?/\\";

@@ -1,5 +1,5 @@
-//! The view-model: everything that is to be seen, in words and figures of the cashier's language. Plain data; drawing
-//! it, in a terminal or on a page, decides about places and colours only.
+//! The view-model: everything on the screen, as texts and figures in the cashier's language. Plain data; drawing it, in
+//! a terminal or on a page, decides only layout and colours.
 
 mod dialogs;
 mod figures;
@@ -17,12 +17,11 @@ use super::screen::{Screen, Stage};
 use super::shop::Shop;
 use super::texts::Texts;
 
-/// What the frame says from afar, by its shape, its colour and its word.
+/// The mode that the frame's border, colour and label show from a distance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mood {
     Sale,
     Return,
-    /// Nothing of it is real.
     Training,
     /// No selling: signed off, or waiting for a device.
     Stopped,
@@ -37,7 +36,7 @@ pub struct ViewModel {
     pub document: String,
     pub table: Table,
     pub last: Figure,
-    /// Beside `last` while paying: what goes back.
+    /// The change, shown beside `last` while paying.
     pub change: Option<Figure>,
     pub total: Figure,
     /// A box over the receipt.
@@ -49,9 +48,9 @@ pub struct ViewModel {
     /// Receipts that the store does not have yet; empty if none.
     pub unsent: String,
     pub keys: Vec<(String, String)>,
-    /// Goods on keys, for a window that is wide enough.
+    /// The quick keys, shown if the window is wide enough.
     pub quick: Vec<(String, String)>,
-    /// The word that stands all over the frame while training; empty otherwise.
+    /// The word repeated across the frame in training; empty otherwise.
     pub training: String,
     pub too_small: String,
 }
@@ -77,7 +76,7 @@ pub struct Row {
     pub last: bool,
 }
 
-/// A figure to be seen from two metres, with its words.
+/// A figure that is readable from two metres, with its captions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Figure {
     pub label: String,
@@ -95,9 +94,9 @@ pub struct Figure {
 pub struct Dialog {
     pub title: String,
     pub rows: Vec<DialogRow>,
-    /// How to go on.
+    /// The footer: which keys to press next.
     pub foot: String,
-    /// Columns inside, at least.
+    /// Minimum inner width.
     pub width: u16,
     pub warning: bool,
     /// The first row that is seen, if there are more than fit and none is chosen.
@@ -156,11 +155,11 @@ pub struct Message {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Prompt {
     pub text: String,
-    /// What may be typed; shown while nothing is.
+    /// A placeholder, shown while the line is empty.
     pub hint: String,
-    /// Seconds that a command takes already; empty while nothing is on its way.
+    /// How many seconds the current command has taken; empty if there is none.
     pub busy: String,
-    /// The cursor stands here and not in a dialog.
+    /// The cursor is here and not in a dialog.
     pub active: bool,
 }
 
@@ -172,7 +171,7 @@ pub struct LightModel {
 }
 
 impl ViewModel {
-    /// `busy`: how long the command on its way has been on its way.
+    /// `busy` is how long the current command has been running.
     pub fn of(
         screen: &Screen,
         view: &TillView,

@@ -1,7 +1,7 @@
 //! What the screen itself knows: which page is open, what is half typed, which refusals were not read yet.
 //!
-//! Everything else is the till's and comes with its view; so a screen that crashed loses half a code and nothing more.
-//! [`Screen::reduce`] takes one input, [`Screen::answered`] one answer. Both are pure and are given the view that holds now.
+//! Everything else comes from the till's view, so a crash of the screen loses at most a half-typed code.
+//! [`Screen::reduce`] takes one input, [`Screen::answered`] one answer. Both are pure and are given the current view.
 
 mod answer;
 mod asking;
@@ -43,10 +43,10 @@ pub use page::{Notice, Question, Report};
 pub use search::{FOUND_MAX, Search};
 pub use stage::Stage;
 
-/// Refusals that wait to be read; of more in a row only the first are worth reading.
+/// Most unread refusals; in a longer run only the first ones are worth reading.
 pub const REFUSALS_MAX: usize = 20;
 
-/// What comes in: a key of the keyboard, the whole of what a scanner sent, or what was found for a text.
+/// A key press, a complete scan, or search results.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
     Key(KeyEvent),
@@ -75,7 +75,7 @@ pub enum Failure {
     Send(#[from] SendError),
 }
 
-/// A refusal until it is read. `text` is English; `code` finds it in the cashier's language.
+/// An unread refusal. `text` is English; `code` selects the translation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refusal {
     pub code: String,
@@ -89,10 +89,10 @@ pub struct Refusal {
 pub struct Screen {
     pub(super) shop: Arc<Shop>,
     pub(super) page: Page,
-    /// The first line of the help that is seen, while it is open.
+    /// The scroll position of the help, while it is open.
     pub(super) help: Option<usize>,
     pub(super) entry: Entry,
-    /// The line that arrows chose; none is the last one.
+    /// The line selected with the arrow keys; `None` means the last one.
     pub(super) selected: Option<u32>,
     pub(super) sign_on: Form,
     pub(super) asking: Option<Asking>,
@@ -106,30 +106,30 @@ pub struct Screen {
     pub(super) trouble: Option<String>,
     /// The cashier asked the terminal to stop.
     pub(super) cancelling: bool,
-    /// What an answer asked for, with the view's version then: a later view knows better.
+    /// A prompt that came in an answer, and the view's version at the time. A newer view overrides it.
     said: Option<(Ask, u64)>,
-    /// The command for which something is asked.
+    /// The command that caused the prompt.
     asked_for: Option<TillCommand>,
-    /// A command is on its way.
+    /// A command is in flight.
     pub(super) sent: bool,
-    /// The command on its way was made by hand, so its success takes an older refusal away.
+    /// The command in flight was typed, not scanned, so its success dismisses earlier refusals.
     by_hand: bool,
     /// The list of receipts is wanted for reading, not for printing.
     to_read: bool,
 }
 
 impl Screen {
-    /// A screen that says that the one before it failed.
+    /// A screen with a notice that it was restarted.
     pub fn restarted() -> Screen {
         Screen { notice: Some(Notice::Plain("screen-restarted")), ..Screen::default() }
     }
 
-    /// From now on the shop's own keys, words and goods on keys are these.
+    /// Replaces the shop's key bindings, command words and quick keys.
     pub fn set_shop(&mut self, shop: Arc<Shop>) {
         self.shop = shop;
     }
 
-    /// Why the till cannot start; none: it has.
+    /// Why the till cannot start; `None` once it has started.
     pub fn set_trouble(&mut self, trouble: Option<String>) {
         self.trouble = trouble;
     }
@@ -142,12 +142,12 @@ impl Screen {
         self.refusals.len()
     }
 
-    /// An input had no room to wait in.
+    /// Reports that the input queue overflowed.
     pub fn too_fast(&mut self) {
         self.refuse("too_fast", None);
     }
 
-    /// One input, judged against the view that holds now.
+    /// Handles one input against the current view.
     pub fn reduce(&mut self, view: &TillView, input: Input) -> Option<Action> {
         self.follow(view);
         let action = match input {
@@ -166,7 +166,7 @@ impl Screen {
         action
     }
 
-    /// The till went on without us: what no longer fits its mode is put away.
+    /// Catches up with the till, discarding state that no longer fits its mode.
     pub(in crate::tui) fn follow(&mut self, view: &TillView) {
         let kind = match view.shift {
             Some(_) if matches!(view.mode, TillMode::SignedOff | TillMode::Locked) => FormKind::SignOn,
@@ -253,7 +253,7 @@ impl Screen {
             Stage::Form => return self.scan_on_form(data),
             Stage::Sale => {}
             Stage::Payment { begun: false } => {
-                // One more thing came to the counter; what was typed as money is void with the old total.
+                // Another item changes the total, so the amount typed so far is discarded.
                 self.entry.clear();
                 self.page = Page::Base;
             }
@@ -283,7 +283,7 @@ impl Screen {
         self.turn_to(page)
     }
 
-    /// What is typed stays.
+    /// Unlike `open`, keeps the input line.
     fn turn_to(&mut self, page: Page) -> Option<Action> {
         self.page = page;
         None
@@ -303,7 +303,7 @@ impl Screen {
         Some(Action::Send(command))
     }
 
-    /// A refusal of the screen's own; its English text is in the texts.
+    /// A refusal by the screen itself; even its English text comes from the locale files.
     fn refuse(&mut self, code: &str, subject: Option<String>) -> Option<Action> {
         self.show(Refusal { code: code.to_owned(), text: String::new(), facts: Facts::default(), subject });
         Some(Action::Bell)
@@ -316,7 +316,7 @@ impl Screen {
     }
 }
 
-/// The first line that is seen of a long text after a key; none: it was put away.
+/// The scroll position after a key; `None` if the key closes the text.
 fn scrolled(from: usize, code: KeyCode) -> Option<usize> {
     const PAGE: usize = 10;
     match code {

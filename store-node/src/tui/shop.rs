@@ -1,4 +1,4 @@
-//! What the shop has set for its screens: keys and words of its own, goods on keys, banknotes that are counted.
+//! The shop's screen settings: key bindings, command words, quick keys and denominations.
 
 use std::collections::BTreeMap;
 

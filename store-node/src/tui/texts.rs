@@ -1,4 +1,4 @@
-//! Words and figures in the cashier's language. Texts are Fluent files, built in; English stands in for what is missing.
+//! Texts and figures in the cashier's language. The Fluent files are built in; missing texts fall back to English.
 
 use std::sync::LazyLock;
 
@@ -20,7 +20,7 @@ static FILES: LazyLock<Files> = LazyLock::new(|| {
     ])
 });
 
-/// Of a code that was refused so much is shown: a marking code would leave no room for the reason.
+/// How many characters of a refused code are shown: a whole marking code would leave no room for the reason.
 const SUBJECT_CHARS_MAX: usize = 20;
 
 /// The texts of one language.
@@ -55,7 +55,7 @@ impl Texts {
         self.words().find(key)
     }
 
-    /// The sentence for a refusal: by its code, or as the till said it, which is in English and in more detail.
+    /// The message for a refusal: translated by its code, or the till's own, more detailed text in English.
     pub fn refusal(&self, refusal: &Refusal) -> String {
         let sentence = match self.language {
             Language::En if !refusal.text.is_empty() => refusal.text.clone(),
@@ -80,7 +80,7 @@ impl Texts {
         self.words().find_with(&format!("refusal-{}", refusal.code.replace('_', "-")), args)
     }
 
-    /// Why a device does not work, or did not do it: as the language says it, or as its driver does.
+    /// Why a device failed: translated by kind, or the driver's own message.
     pub fn reason(&self, reason: &Reason) -> String {
         let is_code = reason.text == reason.kind.code();
         if reason.kind == ReasonKind::Other || (self.language == Language::En && !is_code) {
@@ -107,7 +107,7 @@ impl Texts {
         grouped(plain, group, point)
     }
 
-    /// How long ago, in the one unit that matters.
+    /// An elapsed time, in the largest unit that fits.
     pub fn age(&self, age: TimeDelta) -> String {
         let seconds = age.num_seconds().max(0);
         let (key, n) = match seconds {

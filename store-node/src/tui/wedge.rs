@@ -1,7 +1,7 @@
-//! Between the terminal's keys and the scanner's framing: keys in, each with its time; scans and keys out.
+//! Separates scans from typing: timed keys in, scans and keys out.
 //!
-//! The framing itself is [`devices::scanner`]. Here keys are translated, a scan on a Cyrillic layout is read as it was
-//! meant, and a contact that bounces is let through once; inside a scan every character counts.
+//! The framing itself is in [`devices::scanner`]. This module translates keys, corrects scans typed on a Cyrillic
+//! layout, and debounces action keys, though never inside a scan.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -12,7 +12,7 @@ use devices::scanner::{self, WedgeSettings};
 use super::layout;
 use super::screen::Input;
 
-/// The same acting key again within this time is a contact that bounced: nobody presses `+` twice in that.
+/// The same action key again within this time is contact bounce: nobody presses `+` twice that fast.
 pub const BOUNCE: Duration = Duration::from_millis(30);
 
 /// The separator of GS1 codes, which some scanners type as Ctrl+].
@@ -22,7 +22,7 @@ const GROUP_SEPARATOR: char = '\u{1D}';
 pub struct Wedge {
     framing: scanner::Wedge,
     settings: WedgeSettings,
-    /// Its clock begins here.
+    /// The origin of the framing's clock.
     since: Instant,
     /// Characters that the framing holds, and when they were typed.
     held: VecDeque<(KeyEvent, Instant)>,
@@ -44,7 +44,7 @@ impl Wedge {
         if key.kind == KeyEventKind::Release {
             return;
         }
-        // What was held too long goes first: it was typed before.
+        // Keys that have timed out go first: they were typed earlier.
         self.settle(at, out);
         if let Some((key, framed)) = understood(&key) {
             if matches!(framed, scanner::Key::Char(_) | scanner::Key::Control(_)) {
@@ -55,20 +55,20 @@ impl Wedge {
         }
     }
 
-    /// Take a whole code from a scanner that does not type.
+    /// Takes a whole code from a scanner that is not a keyboard wedge.
     pub fn scanned(&mut self, data: String, at: Instant, out: &mut VecDeque<Input>) {
         self.settle(at, out);
         self.acted = None;
         out.push_back(Input::Scan(data));
     }
 
-    /// Let go of what was held back too long to be a scan.
+    /// Releases buffered keys that came too slowly to be a scan.
     pub fn settle(&mut self, now: Instant, out: &mut VecDeque<Input>) {
         self.framing.settle(self.ms(now));
         self.drain(now, None, out);
     }
 
-    /// `pressed` is the key of this moment.
+    /// `pressed` is the key being handled now.
     fn drain(&mut self, now: Instant, pressed: Option<KeyEvent>, out: &mut VecDeque<Input>) {
         while let Some(input) = self.framing.next_input() {
             match input {
@@ -87,7 +87,7 @@ impl Wedge {
         }
     }
 
-    /// A scan typed on a Cyrillic layout, read by the places of its keys; `framed` is what the framing made of it.
+    /// Converts a scan typed on a Cyrillic layout; any other scan stays `framed`, as the framing produced it.
     fn meant(&self, typed: &str, framed: String) -> String {
         let read = layout::latin(typed);
         if read == typed {
@@ -110,7 +110,7 @@ impl Wedge {
     }
 }
 
-/// A key as the screen takes it, and as the framing does; none: it means nothing here.
+/// A key in the screen's form and in the framing's; `None` if it is ignored.
 fn understood(key: &KeyEvent) -> Option<(KeyEvent, scanner::Key)> {
     let control = |c| (KeyEvent::new(KeyCode::Char(c), KeyModifiers::CONTROL), scanner::Key::Control(c));
     let plain = KeyEvent::from(key.code);

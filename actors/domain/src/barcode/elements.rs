@@ -1,4 +1,4 @@
-//! GS1 element strings: what a GS1-128, DataBar or GS1 DataMatrix says about the goods, behind application identifiers.
+//! GS1 element strings: the data in a GS1-128, DataBar or GS1 DataMatrix code, tagged by application identifiers.
 //!
 //! Only the identifiers that a till needs are supported. Parsing stops at the first unknown one: the values before it
 //! count, and the rest of the code is kept unparsed.
@@ -102,8 +102,8 @@ impl Elements {
         Quantity::from_decimal_exact(pieces)
     }
 
-    /// The date behind `identifier` ("17" is the last day of use), seen from `today`: the year is the nearest one with
-    /// those two digits, day 00 is the last day of the month.
+    /// The date with this `identifier` ("17" is the expiry date). The year is the one nearest to `today` with those two
+    /// digits; day 00 is the last day of the month.
     pub fn date(&self, identifier: &str, today: NaiveDate) -> Option<NaiveDate> {
         let value = self.get(identifier).filter(|value| value.len() == 6)?;
         let (short_year, month, day) =
@@ -121,7 +121,7 @@ impl Elements {
         NaiveDate::from_ymd_opt(year, month, day)
     }
 
-    /// The number behind a four-digit identifier whose last digit says how many decimals it has.
+    /// The value of a four-digit identifier whose last digit is the number of decimals.
     fn with_decimals(&self, family: &str) -> Option<Decimal> {
         let element = self.read.iter().find(|element| element.identifier.starts_with(family))?;
         let decimals = element.identifier.get(3..)?.parse().ok()?;

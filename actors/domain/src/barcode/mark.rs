@@ -15,7 +15,6 @@ const PACK_CHARS: usize = 29;
 /// Longest code that is accepted, in characters: a fiscal device has room for little more.
 const CODE_CHARS_MAX: usize = 200;
 
-/// One unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnitCode {
     /// Number and serial: two readings with the same identity are the same unit.

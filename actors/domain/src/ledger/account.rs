@@ -29,7 +29,7 @@ pub struct Account {
     /// How far below zero a guarded account without lots may go.
     pub limit: i64,
     pub flags: u16,
-    /// What its number says, decoded once.
+    /// Flags derived from its id, decoded once.
     traits: u8,
     /// Where its lots are.
     pub(super) slot: u32,

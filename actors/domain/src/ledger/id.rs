@@ -19,7 +19,7 @@ pub enum AccountKind {
     TenderIn = 1010,
     /// What a customer or a firm may owe: a wallet whose limit is above zero.
     Credit = 1110,
-    /// Owed because an operation of a lost store came to light after its right was given back.
+    /// Owed because an operation of a lost store came to light after the store's spending right was returned.
     Debt = 1120,
     /// Prepaid customer money.
     Prepaid = 2010,
@@ -149,7 +149,7 @@ impl fmt::Display for AccountId {
     }
 }
 
-/// Made by the caller and written down before it is sent: the same id is the same operation for ever.
+/// Chosen by the caller and stored before it is sent: the same id always means the same operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct TransferId(pub u128);
 

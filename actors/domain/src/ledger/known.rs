@@ -80,14 +80,16 @@ impl Known {
     }
 }
 
-/// A map that grows moves all its entries: split like this, each part moves within a millisecond, at millions of ids.
+/// A map moves all its entries when it grows. With this many shards each move takes under a millisecond, even with
+/// millions of ids.
 const PARTS: usize = 256;
 
-/// Ids of two ages. The old ones are forgotten all at once: one by one, a million of them would keep everybody waiting.
+/// Ids in two generations. The old one is dropped all at once: removing a million ids one by one would stall the
+/// ledger.
 #[derive(Clone, Debug, Default)]
 pub(super) struct KnownIds {
     young: Age,
-    /// Never changed: news about an old id is recorded among the young ones.
+    /// Never changed: updates to an old id go into the young generation.
     old: Age,
 }
 

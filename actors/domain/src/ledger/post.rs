@@ -1,4 +1,4 @@
-//! Posting: decide, change, remember; and repeating the same change from what was written down.
+//! Posting transfers (decide, apply, remember), and replaying stored postings.
 //!
 //! Invariants: `post` changes the books only through [`Ledger::carry_out`], which sees nothing but the posting and the
 //! account of each leg, so that replay cannot differ. A chain that fails leaves the books as they were.
@@ -102,7 +102,7 @@ impl Ledger {
         }
     }
 
-    /// Repeat what was written down: this gives the same state that `post` left.
+    /// Applies a stored posting, which gives the same state that `post` left.
     pub fn apply(&mut self, posting: &Posting, now_elapsed_ms: u64) {
         if posting.code == Code::Created {
             self.carry_out(posting, Places::UNKNOWN, now_elapsed_ms);

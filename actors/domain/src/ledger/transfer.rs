@@ -1,4 +1,4 @@
-//! What is asked of the ledger, what it answers, and what is written down.
+//! Requests to the ledger, its answers, and the postings that are stored.
 
 use serde::{Deserialize, Serialize};
 use strum::{FromRepr, VariantArray};
@@ -218,7 +218,7 @@ impl Code {
     }
 }
 
-/// What was done or refused: everything that is written down, and everything that replay needs.
+/// A posted or refused transfer as it is stored: everything that replay needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Posting {
     /// With the amount and the lots that were posted. A capture or a void names the accounts of its hold. A refused

@@ -1,7 +1,7 @@
 //! What a receipt takes from customers' accounts, and what it gives them.
 //!
-//! Asked, answered, claimed: the number of an operation is in the receipt's history before anybody is asked, and
-//! each approved operation is either in the closed receipt or given back, never both.
+//! The id of an operation is in the receipt's history before the request is sent, and each approved operation is
+//! either in the closed receipt or released, never both.
 
 use crate::tender::Wallet;
 use chrono::NaiveDate;
@@ -173,13 +173,13 @@ impl Burn {
         self.parts.iter().map(|part| part.amount).sum()
     }
 
-    /// The points behind `money` of what they took off: all of them for the whole amount.
+    /// The points that correspond to `money` of the discount: all of them for the whole amount.
     pub fn points_of(&self, money: Money) -> Money {
         points_of(self.taken.amount, money, self.money())
     }
 }
 
-/// If `points` took `all` off, the points behind `part` of it, rounded down.
+/// The share of `points` that corresponds to `part` of the discount `all`, rounded down.
 pub fn points_of(points: Money, part: Money, all: Money) -> Money {
     if part >= all {
         return points;

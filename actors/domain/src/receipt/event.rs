@@ -284,7 +284,7 @@ pub struct Opening {
     pub recalled: Option<ReceiptId>,
 }
 
-/// Proof of the fiscal device.
+/// The fiscal device's proof of registration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sign {
     pub device: String,
@@ -383,7 +383,7 @@ pub enum Event {
         burn: Box<Burn>,
         lines: Vec<Priced>,
     },
-    /// They are given back.
+    /// Burned points are returned to the account.
     BurnUndone {
         lines: Vec<Priced>,
     },

@@ -22,7 +22,7 @@ pub struct Off {
     pub amount: Money,
 }
 
-/// The parts of a discount for which only the sum and the share of `points` were written down.
+/// The parts of a discount for which only the sum and the share of `points` were stored.
 pub fn parts_of(discount: Money, points: Money) -> Vec<Off> {
     let parts = [Off { by: OffBy::Points, amount: points }, Off { by: OffBy::Hand, amount: discount - points }];
     parts.into_iter().filter(|off| !off.amount.is_zero()).collect()

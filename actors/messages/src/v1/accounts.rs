@@ -1,7 +1,7 @@
-//! Customer accounts as tills and stores speak of them: who is this, may this amount be taken, give it back; and what a
-//! closed receipt did to accounts.
+//! Messages about customer accounts between tills and stores: identify, authorise, release, and the operations of
+//! closed receipts.
 //!
-//! Questions reserve, documents settle: an authorisation holds an amount, and the receipt that closes captures it.
+//! Requests reserve, documents settle: an authorisation holds an amount, and the closed receipt captures it.
 
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
@@ -14,11 +14,11 @@ use uuid::Uuid;
 /// Most account operations of one receipt.
 pub const OPERATIONS_MAX: usize = 64;
 
-/// Who is this? `number` is a card, a phone or a gift card as it was read or typed. Repeat: yes.
+/// Look up a customer. `number` is a card, phone or gift card number as scanned or typed. Repeat: yes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IdentifyCustomer {
     pub number: String,
-    /// The receipt for which it is asked, if one is open: rights are fetched for it.
+    /// The open receipt, if any: the store fetches spending rights for it.
     pub receipt: Option<ReceiptId>,
 }
 
@@ -49,7 +49,8 @@ pub struct Customer {
     /// Who referred this customer.
     #[serde(default)]
     pub referred_by: Option<u64>,
-    /// Opened here while the head office could not be asked: it can collect, but cannot spend what others gave.
+    /// Opened at this store while the head office was unreachable: it can earn, but cannot spend what was credited
+    /// elsewhere.
     #[serde(default)]
     pub provisional: bool,
     pub wallets: Vec<WalletState>,
@@ -79,11 +80,11 @@ pub struct WalletState {
     pub given: Vec<(u32, NaiveDate)>,
 }
 
-/// May this amount be taken? A yes holds it for the receipt until it is captured by the closed receipt, released, or
-/// `timeout_s` has passed. The same operation again gets the same answer; another amount is refused.
+/// Authorise a debit. An approval holds the amount until the closed receipt captures it, it is released, or `timeout_s`
+/// has passed. Repeating the operation gets the same answer; repeating it with another amount is refused.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Authorise {
-    /// UUIDv7 with its last four bits zero, written down by the till before it is sent.
+    /// A UUIDv7 whose last four bits are zero; the till stores it before sending.
     pub operation: Uuid,
     pub receipt: ReceiptId,
     /// The card, phone or gift card.
@@ -116,11 +117,11 @@ pub struct Approval {
     /// The parts of lots that are held: a later return puts back these.
     #[serde(default)]
     pub lots: Vec<Lot>,
-    /// The root was asked just now; if not, it was taken from the right that this store holds.
+    /// Whether the root was asked. If not, the amount came from this store's own spending right.
     pub online: bool,
     /// What can still be spent here.
     pub here: Money,
-    /// How far the store's book has come: see [`TillOperations::mark`].
+    /// The position of the store's book: see [`TillOperations::mark`].
     #[serde(default)]
     pub mark: u64,
 }
@@ -173,24 +174,24 @@ pub enum DeclineCode {
     Busy,
 }
 
-/// Give back what was held. Repeat: yes. What was never held is remembered as refused.
+/// Release a hold. An operation that was never held is remembered as refused. Repeat: yes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Release {
     pub operation: Uuid,
 }
 
-/// What a closed receipt did to an account: in the receipt, and what a till remembers of it.
+/// What a closed receipt did to an account. Part of the receipt, and of a till's [`TillOperations`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountOperation {
     pub operation: Uuid,
     pub kind: MovementKind,
-    /// Zero: not known yet, only by its number.
+    /// Zero if only `number` is known so far.
     pub owner: u64,
     pub number: String,
     pub wallet: Wallet,
     pub asset: u32,
     pub amount: Money,
-    /// Of a spend: what was taken. Of a put-back: what goes back. Of an accrual: one part with its terms.
+    /// For a spend, the lots taken; for a put-back, the lots restored; for an accrual, one lot with its terms.
     #[serde(default)]
     pub lots: Vec<Lot>,
     /// The operation that this one undoes, wholly or in part.
@@ -198,17 +199,18 @@ pub struct AccountOperation {
     pub of: Option<Uuid>,
 }
 
-/// What a till remembers, so that a store that lost its books gets them back. Repeat: yes.
+/// A till's record of account operations, from which a store can rebuild lost books. Repeat: yes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TillOperations {
     /// Of closed receipts, oldest first.
     pub settled: Vec<Settled>,
     /// Authorised for the open receipt.
     pub open: Vec<Uuid>,
-    /// There are more: ask after this one.
+    /// Another message follows.
     pub more: bool,
-    /// The furthest mark of the store's book that the till has seen. A book that is behind it was restored from an
-    /// older copy, even if it lost nothing of this till: a right that it had given back would be spent twice.
+    /// The highest mark of the store's book that the till has seen. A book behind this mark was restored from an older
+    /// backup. That matters even if it lost nothing from this till: a spending right that it had returned would be
+    /// spent twice.
     #[serde(default)]
     pub mark: u64,
 }
@@ -225,11 +227,11 @@ pub struct Settled {
 /// Answer to [`TillOperations`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperationsTaken {
-    /// The store does not need those of business days before this one any more.
+    /// The store no longer needs operations from before this business day.
     pub keep_from: Option<NaiveDate>,
-    /// The store wants to hear all that the till remembers, from this day.
+    /// The store asks for all the till's operations from this day on.
     pub tell_from: Option<NaiveDate>,
-    /// How far the store's book has come. It only grows.
+    /// The position of the store's book. It only grows.
     #[serde(default)]
     pub mark: u64,
 }

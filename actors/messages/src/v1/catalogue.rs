@@ -31,7 +31,7 @@ pub struct BarcodeRule {
 }
 
 impl BarcodeRule {
-    /// The rule by which labels are read, if it makes sense.
+    /// The validated rule.
     pub fn checked(&self) -> Result<InStoreRule, BadRule> {
         InStoreRule::new(&self.prefix, self.length, self.item, self.value, self.decimals, self.kind)
     }
@@ -53,7 +53,7 @@ pub struct Operator {
     /// A password hash in PHC form; never the PIN.
     pub pin_hash: String,
     pub role: Role,
-    /// SHA-256, in hex, of what the person's card says; with the card no PIN is needed.
+    /// SHA-256, in hex, of the code on the operator's card; with the card no PIN is needed.
     #[serde(default)]
     pub card_hash: Option<String>,
 }

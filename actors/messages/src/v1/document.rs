@@ -19,7 +19,7 @@ pub const RECEIPT_PARKED: u32 = 6;
 pub const PARKED_RECALLED: u32 = 7;
 pub const AUDIT_NOTED: u32 = 8;
 
-/// A document of a till with its body, which is all that is written: its type travels beside it.
+/// A till's document. Only the body is serialised; the type id is sent separately.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Document {
@@ -123,7 +123,7 @@ pub enum AuditKind {
     ConflictSettled,
     /// Goods were sold by a label that was printed at an earlier price.
     OldLabel,
-    /// A receipt that only the fiscal registrar remembers: the till lost its memory before it was sent.
+    /// A receipt that only the fiscal device has: the till lost its database before sending it.
     ReceiptMissing,
 }
 
@@ -166,7 +166,7 @@ pub struct CashMoved {
     pub shift: u32,
     pub at: DateTime<FixedOffset>,
     pub operator: OperatorNumber,
-    /// Above zero into the drawer, below zero out of it.
+    /// Positive into the drawer, negative out of it.
     pub amount: Money,
     pub reason: String,
     #[serde(default)]
@@ -199,7 +199,7 @@ pub struct ShiftClosed {
     pub at: DateTime<FixedOffset>,
     pub operator: OperatorNumber,
     pub counted: Money,
-    /// Counted less expected: below zero is short.
+    /// Counted less expected: negative if the drawer is short.
     pub over_short: Money,
     pub totals: ShiftTotals,
     /// Banknotes and coins, if they were counted one by one.

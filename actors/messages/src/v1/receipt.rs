@@ -41,10 +41,10 @@ pub struct Receipt {
     pub tenders: Vec<Tender>,
     pub change: Money,
     pub fiscal: Option<Fiscal>,
-    /// The receipt whose goods came back, if the customer had it.
+    /// The sale that is being returned, if the customer had its receipt.
     #[serde(default)]
     pub of: Option<ReceiptId>,
-    /// A sale that could not be found, by its fiscal code, whose goods came back.
+    /// The fiscal code of the sale that is being returned, if the sale could not be found.
     #[serde(default)]
     pub of_fiscal: Option<FiscalCode>,
     /// The card or the phone that identifies the customer.
@@ -67,19 +67,18 @@ pub struct Receipt {
     pub points: Option<Box<ReceiptPoints>>,
 }
 
-/// Points of a receipt. Of a return: `earned` is what was taken back, `burned` what went back to the customer.
+/// The points of a receipt. On a return, `earned` is what was clawed back and `burned` what was given back.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReceiptPoints {
     pub earned: Money,
     pub burned: Money,
-    /// Money of a return that was not refunded: it makes up for points to take back that the customer has already
-    /// spent.
+    /// Money withheld from a refund because the points to claw back were already spent.
     #[serde(default)]
     pub kept: Money,
     /// After this receipt, as far as the till knows.
     #[serde(default)]
     pub balance: Option<Money>,
-    /// The rules by which the sale earned: its returns need the same ones.
+    /// The facts on which the sale's points were based; its returns must use the same ones.
     #[serde(default)]
     pub tier: String,
     #[serde(default)]
@@ -92,7 +91,7 @@ pub struct ReceiptPoints {
     pub awards: Vec<AwardedPoints>,
 }
 
-/// By which rule of which programme an operation of the receipt earned.
+/// The programme and rule under which an operation earned points.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AwardedPoints {
     pub operation: Uuid,
@@ -105,7 +104,7 @@ pub struct AwardedPoints {
 pub struct ManualDiscount {
     /// None: from the whole receipt.
     pub line: Option<u32>,
-    /// In per cent ("10"), if it was given so.
+    /// The percentage ("10"), if the discount was entered as one.
     #[serde(default)]
     pub percent: Option<String>,
     #[serde(default)]
@@ -137,7 +136,7 @@ pub struct ReceiptLine {
     pub vat_rate: VatRate,
     pub vat: Money,
     pub voided: bool,
-    /// On a return with its receipt: the line that comes back.
+    /// On a return with a receipt: the sold line that is returned.
     #[serde(default)]
     pub of_line: Option<u32>,
     /// The marked unit: its number and serial, without the signature.
@@ -157,7 +156,7 @@ pub struct ReceiptLine {
     /// Why it costs less: the parts of `discount`. Receipts of earlier versions say only `points`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub off: Vec<Off>,
-    /// It loads a gift card or a prepaid account: such a line does not come back.
+    /// The line loads a gift card or a prepaid account, and cannot be returned.
     #[serde(default)]
     pub load: bool,
 }
@@ -183,7 +182,7 @@ impl Tender {
     }
 }
 
-/// A receipt with what came back of it so far: the answer of the node above to a till that takes goods back.
+/// A sale and its returns so far: the answer to a till that looks it up for a return.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FoundReceipt {
     pub receipt: Receipt,
@@ -196,6 +195,6 @@ pub struct ReturnedLine {
     /// The line of the sale.
     pub line: u32,
     pub quantity: Quantity,
-    /// The receipt by which it came back: a till that has it too counts it once.
+    /// The return receipt, so that a till that also has it counts it only once.
     pub by: ReceiptId,
 }

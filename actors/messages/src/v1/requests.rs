@@ -1,4 +1,4 @@
-//! Questions of a till to the nodes above: bodies of the link's requests, and their answers.
+//! A till's requests to the nodes above, and their answers.
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::ids::{ReceiptId, TillId};
@@ -12,7 +12,7 @@ use super::receipt::{FiscalCode, Receipt};
 #[serde(rename_all = "snake_case")]
 pub enum SaleBy {
     Uid(ReceiptId),
-    /// A store's code, a till and a number; without a store: the asking one.
+    /// Store code, till and receipt number. The store defaults to the requesting one.
     Number {
         store: Option<String>,
         till: TillId,
@@ -33,7 +33,7 @@ pub struct ParkedReceipt {
     pub lines: u32,
 }
 
-/// What is parked in the store, and which of the asker's own are not free any more? Repeat: yes.
+/// List the store's parked receipts, and which of the sender's own have been recalled. Repeat: yes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListParked {
     /// Parked at the asking till, as far as it knows.
@@ -43,12 +43,12 @@ pub struct ListParked {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ParkedList {
     pub parked: Vec<ParkedReceipt>,
-    /// Of the asker's own, those that were recalled into another receipt.
+    /// The sender's own receipts that have been recalled.
     pub gone: Vec<ReceiptId>,
 }
 
-/// Give me this parked receipt: it is nobody else's from now on, until it is recalled or the taker gives it back.
-/// Repeat by the same till: yes.
+/// Reserve this parked receipt for the sender, until it recalls the receipt or gives it back. Repeat by the same till:
+/// yes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TakeParked {
     pub uid: ReceiptId,
@@ -65,12 +65,12 @@ pub enum Taken {
     Unknown,
 }
 
-/// May this marked unit be sold (or come back) on this receipt? A yes reserves it for the receipt. Repeat: yes.
+/// Reserve this marked unit for the receipt, if it may be sold (or returned). Repeat: yes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClaimMark {
     pub identity: String,
     pub receipt: ReceiptId,
-    /// It comes back.
+    /// The unit is being returned.
     pub returns: bool,
 }
 

@@ -26,23 +26,23 @@ pub enum LabelValue {
     Sum,
 }
 
-/// Scales that carry the same goods. A scale says in its store's settings which department it stands in.
+/// Scales that carry the same goods. The store's settings assign each scale to a department.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ScaleDepartment {
     /// Empty: the scales that name no department.
     pub name: String,
-    /// Groups of goods. With no group and no item here, every item with a scale number.
+    /// Groups of goods. If neither groups nor items are listed, every item with a PLU.
     pub groups: Vec<String>,
-    /// Items beside those of the groups.
+    /// Items in addition to those of the groups.
     pub items: Vec<ItemCode>,
     /// The first two digits of labels.
     pub weight_prefix: u8,
     pub piece_prefix: u8,
     pub value: LabelValue,
-    /// The label's format by its number at the scale; zero leaves it to the scale.
+    /// The number of the label format in the scale; zero for the scale's default.
     pub label: u8,
-    /// Numbers that people call an item by at these scales, where that is not its own number.
+    /// PLUs that override the items' own on these scales.
     pub numbers: Vec<ScaleNumber>,
     pub hot_keys: Vec<ScaleKey>,
 }
@@ -69,7 +69,7 @@ pub struct ScaleNumber {
     pub item: ItemCode,
 }
 
-/// A key of the scale, from 1, that calls an item.
+/// A hot key of the scale, numbered from 1, and its item.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScaleKey {
     pub key: u16,

@@ -1,7 +1,7 @@
 //! How the tills and scales of a shop behave: sections of the dataset [`TILL_SETTINGS`], kept by the head office.
 //!
-//! The key of a row is the section's name, or the name, a slash and a store's code, which then counts for that store
-//! alone. A section that is not there has its `Default`.
+//! A row's key is the section's name, or the name, a slash and a store code for a row that applies to one store. A
+//! missing section has its `Default`.
 
 use std::collections::BTreeMap;
 
@@ -72,7 +72,7 @@ impl Default for CashRules {
     }
 }
 
-/// Goods on keys of their own.
+/// Goods that are sold with one key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QuickKeys {
     /// In the order in which they are shown; the first nine have digits.
@@ -85,14 +85,14 @@ pub struct QuickKey {
     pub label: String,
 }
 
-/// Which key or word does what, beside the built-in ones. Keys are written as scripts write them ("F3", "Ctrl+P", "ё").
+/// Custom keys and command words, in addition to the built-in ones. Keys are named as in scripts ("F3", "Ctrl+P", "ё").
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bindings {
     /// By key or word, the name of the action.
     pub bindings: BTreeMap<String, String>,
 }
 
-/// How a receipt reads on paper. Lines of the template are in `deploy/RECEIPT-TEMPLATE.md`.
+/// The layout of printed receipts. The template syntax is in `deploy/RECEIPT-TEMPLATE.md`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ReceiptText {
@@ -118,7 +118,7 @@ impl Default for ReceiptText {
 pub struct TaxRules {
     /// Where VAT is rounded.
     pub vat_rounding: VatRounding,
-    /// Whether prices have their VAT in them.
+    /// Whether prices include VAT.
     pub price_vat: PriceVat,
     /// The rate of goods that are sold by an entered price and are not in the catalogue.
     pub default_vat: VatRate,
@@ -136,7 +136,7 @@ impl Default for TaxRules {
 pub struct SaleRules {
     /// A recalled receipt keeps the prices with which it was parked.
     pub parked_keep_prices: bool,
-    /// How long marked goods are sold while nothing above has checked a code.
+    /// How long marked goods may still be sold after the node above last checked a code.
     pub marks_unchecked_hours_max: u32,
     /// Days after which a sale cannot be returned; zero: no limit.
     pub return_days_max: u32,
@@ -152,7 +152,7 @@ impl Default for SaleRules {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Loyalty {
-    /// Versions of all programmes; by the business day of a receipt one of each counts.
+    /// All versions of all programmes. A receipt uses the versions in force on its business day.
     pub programmes: Vec<Programme>,
     pub gift: GiftRules,
     pub cashier: CashierLimits,

@@ -1,4 +1,4 @@
-//! What may be asked of a till, by a screen, a script or a test alike.
+//! The commands of a till, the same for screens, scripts and tests.
 
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
@@ -19,8 +19,8 @@ use super::requests::ParkedReceipt;
 
 /// One thing a cashier does.
 ///
-/// Sender: the cashier's screen, the replay of a script. Answer: what came of it, committed.
-/// Repeat: no; after a lost answer look at the till's view before asking again.
+/// Sender: the cashier's screen, a replay. Answer: the committed result. Repeat: no; after a lost answer, check the
+/// till's view before retrying.
 #[derive(Clone, Debug, PartialEq, Eq, Message, Serialize, Deserialize)]
 #[rtype(result = "Result<TillReply, TillError>")]
 pub enum TillCommand {
@@ -29,7 +29,7 @@ pub enum TillCommand {
         pin: String,
     },
     SignOff,
-    /// Leave the till with its receipt as it is; the same operator, or whoever may approve, comes back with `SignOn`.
+    /// Lock the till and keep its receipt. The same operator or a supervisor unlocks it with `SignOn`.
     Lock {
         break_: bool,
     },
@@ -43,26 +43,26 @@ pub enum TillCommand {
         data: String,
         quantity: Option<Quantity>,
     },
-    /// Sell what lies on the scale; `tare` in kilograms is taken off beside the item's own.
+    /// Sell what is on the scale. `tare`, in kilograms, is deducted in addition to the item's own.
     Weigh {
         data: String,
         tare: Option<Quantity>,
     },
-    /// The last item once more.
+    /// Sell the last item again.
     RepeatLast,
-    /// What a code is and costs; nothing is sold.
+    /// Show an item and its price without selling it.
     CheckPrice {
         data: String,
     },
-    /// What the till asked for, for the command that waits for it.
+    /// The answer to the pending command's prompt.
     Answer(Answer),
-    /// A supervisor's word for the command that waits for it.
+    /// A supervisor's approval of the pending command.
     Approve {
         operator: OperatorNumber,
         pin: String,
         reason: String,
     },
-    /// Nothing is answered: the command that waited is dropped.
+    /// Dismiss the prompt and drop the pending command.
     Decline,
     /// A line by item code or exact name; with `price` an open-price line that need not be in the catalogue.
     Sell {
@@ -80,7 +80,7 @@ pub enum TillCommand {
         line: u32,
         quantity: Option<Quantity>,
     },
-    /// A discount from a line, or from the whole receipt; a second one of the same line takes the place of the first.
+    /// A discount on a line or on the whole receipt. A second discount on a line replaces the first.
     Discount {
         line: Option<u32>,
         by: DiscountBy,
@@ -91,27 +91,28 @@ pub enum TillCommand {
         price: Money,
         reason: String,
     },
-    /// Whose receipt it is: the number of a card, or a phone.
+    /// Identify the customer by card or phone number.
     Customer {
         number: String,
     },
-    /// Take points of the customer off the lines; none: as many as there are and may be. Lines do not change after it.
+    /// Redeem the customer's points against the lines; `None`: as many as are available and allowed. Lines cannot
+    /// change afterwards.
     Burn {
         points: Option<Money>,
     },
-    /// Take so much cash, and give the change in points, as far as the programme lets; the rest goes back in money.
+    /// Take this much cash and give the change in points, up to the programme's limit; the rest is given in cash.
     ChangeToPoints {
         cash: Money,
     },
-    /// What was taken from an account last goes back to it: a payment, or points.
+    /// Undo the last debit from an account: a payment, or points.
     GiveBack,
-    /// Put the open receipt aside.
+    /// Park the open receipt.
     Park {
         name: String,
     },
-    /// What is put aside in the store.
+    /// List the store's parked receipts.
     ListParked,
-    /// Take up a receipt that was put aside; none: the only one there is.
+    /// Recall a parked receipt; `None`: the only one.
     Recall {
         parked: Option<ReceiptId>,
     },
@@ -127,19 +128,19 @@ pub enum TillCommand {
     FindSale {
         text: String,
     },
-    /// Goods come back: all of a receipt, some of its lines, or (with `of` none) open-price lines without a receipt.
+    /// Return all of a sale, some of its lines, or (if `of` is `None`) open-price lines without a receipt.
     Return {
         of: Option<ReceiptId>,
         lines: Vec<ReturnLine>,
         tender: TenderKind,
     },
-    /// From here on lines of the open, still empty receipt come back without a receipt; again: sale.
+    /// Switch the next receipt between a sale and a return without a receipt.
     ToggleReturn,
-    /// The next receipt takes back goods of a sale that cannot be found now, by what its QR code says.
+    /// Make the next receipt a return against a sale that cannot be found now, identified by its QR code.
     ReturnByFiscalCode {
         code: String,
     },
-    /// Give the open receipt up. Its number is spent.
+    /// Cancel the open receipt. Its number is used up.
     Cancel,
     MoveCash {
         kind: CashKind,
@@ -151,20 +152,20 @@ pub enum TillCommand {
     Count {
         counted: Counted,
     },
-    /// None: not counted, which only a shift that is too old may be.
+    /// `None`: close without a count, which is allowed only for an expired shift.
     CloseShift {
         counted: Option<Counted>,
     },
     OpenDrawer {
         reason: String,
     },
-    /// Finish what was begun when the device or the terminal works again.
+    /// Finish the pending operation once the device or the terminal works again.
     Resume,
-    /// Take a line out of a receipt that is paid and refused by the fiscal device; its money goes back as it came.
+    /// Remove a line from a paid receipt that the fiscal device refuses, and refund it the way it was paid.
     TakeOut {
         line: u32,
     },
-    /// A supervisor has looked at the fiscal device's paper: the document is there, or it is not.
+    /// A supervisor has checked the fiscal device's printout and says whether the document was made.
     SettleConflict {
         made: bool,
         reason: String,
@@ -175,13 +176,13 @@ pub enum TillCommand {
     Reprint {
         sequence: Option<u64>,
     },
-    /// Play shop: nothing of it is kept.
+    /// Turn training on or off. Nothing done in training is kept.
     Train {
         on: bool,
     },
 }
 
-/// What the till must be told before it does what was asked.
+/// A prompt that must be answered before a command can run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display, strum::IntoStaticStr)]
 #[strum(prefix = "asks_", serialize_all = "snake_case")]
 #[serde(rename_all = "snake_case")]
@@ -194,16 +195,16 @@ pub enum Ask {
     Mark { name: String },
     #[display("{name}: enter its price, from {from} to {to}")]
     Price { name: String, from: Money, to: Money },
-    /// The weight or number of what is sold by weight.
+    /// The quantity of an item that is sold by weight.
     #[display("{name} is sold by weight: weigh it or enter its quantity")]
     Quantity { name: String },
     /// The number of the gift card that is sold.
     #[display("{name}: scan or enter the number of the card")]
     Gift { name: String },
-    /// The PIN of the card that pays; `name` is its last signs.
+    /// The PIN of the paying card; `name` is the end of its number.
     #[display("card {name}: enter its PIN")]
     Pin { name: String },
-    /// A supervisor's word. `right` is the name of the right.
+    /// A supervisor's approval. `right` is the name of the right.
     #[display("a supervisor must allow this: {right}")]
     Approval { right: String },
 }
@@ -282,7 +283,7 @@ pub struct ReturnLine {
     pub quantity: Quantity,
 }
 
-/// What came of a command. Fields that do not belong to it are none.
+/// The result of a command. Fields that do not apply to it are `None`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TillReply {
     /// The receipt, when the command closed or cancelled one.
@@ -295,21 +296,21 @@ pub struct TillReply {
     pub over_short: Option<Money>,
     pub totals: Option<Box<ShiftTotals>>,
     pub item: Option<Box<ItemShown>>,
-    /// A sale with what came back of it.
+    /// A sale and its returns so far.
     pub found: Option<Box<FoundReceipt>>,
     pub parked: Option<Vec<ParkedReceipt>>,
     pub receipts: Option<Vec<Receipt>>,
-    /// What a customer account gave.
+    /// What was debited from a customer account.
     pub taken: Option<Taken>,
-    /// Words about what was done beside what was asked: a price that changed while a receipt was parked.
+    /// Notes for the cashier, such as a price that changed while the receipt was parked.
     pub notes: Vec<String>,
 }
 
-/// An account's yes, as the cashier sees it.
+/// An account's approval, as the cashier sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Taken {
     pub amount: Money,
-    /// The head office said yes just now; if not, the store did, of what it may take by itself.
+    /// Whether the head office approved. If not, the store did, within its own spending right.
     pub online: bool,
     /// What this store may still take.
     pub here: Money,
@@ -318,7 +319,7 @@ pub struct Taken {
 /// Why a till did not do what was asked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum TillError {
-    /// The rules say no: `code` names the rule ("unknown_code", "not_covered"), `text` is for the cashier.
+    /// Refused by a rule: `code` names the rule ("unknown_code", "not_covered"), `text` is for the cashier.
     #[error("{text}")]
     Refused { code: String, text: String, facts: Box<Facts> },
     /// Nothing was stored; the same command may be given again.
@@ -336,7 +337,7 @@ pub enum TillError {
 }
 
 impl TillError {
-    /// The stable word for what stands in the way.
+    /// The stable code of the error.
     pub fn code(&self) -> &str {
         match self {
             TillError::Refused { code, .. } => code,

@@ -39,29 +39,28 @@ pub struct TillView {
     pub server: Light,
     pub unsent: u64,
     pub oldest_unsent: Option<DateTime<FixedOffset>>,
-    /// What a restart found and did, in one sentence code ("restored_open_receipt").
+    /// What was restored after a restart, as a code ("restored_open_receipt").
     pub restored: Option<String>,
     pub catalogue_version: u64,
-    /// What the till must be told before it does what was asked.
+    /// The pending prompt.
     #[serde(default)]
     pub asks: Option<Ask>,
-    /// Nothing of this is real.
     #[serde(default)]
     pub training: bool,
     #[serde(default)]
     pub customer: Option<String>,
     #[serde(default)]
     pub discounts: Vec<ManualDiscount>,
-    /// What cash rounding would make of what is due; the same as `due` if nothing.
+    /// The amount due after cash rounding; equal to `due` if there is none.
     #[serde(default)]
     pub due_in_cash: Money,
     /// Who locked the till, if it is locked.
     #[serde(default)]
     pub locked: Option<Locked>,
-    /// A terminal is at work.
+    /// The terminal request in progress.
     #[serde(default)]
     pub terminal: Option<TerminalWork>,
-    /// Receipts that were parked at this till and not taken again, as far as it knows.
+    /// How many receipts are parked at this till and, as far as it knows, not yet recalled.
     #[serde(default)]
     pub parked: u32,
     /// The customer of the open receipt and what may be done with the account.
@@ -75,7 +74,7 @@ pub struct TillView {
 /// A customer at the till.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CustomerAccount {
-    /// None: the store was not heard yet, or cannot be asked; the receipt goes on by the number alone.
+    /// `None` if the store has not answered yet or is unreachable; the receipt continues with only the number.
     pub known: Option<Identified>,
     /// The store is being asked.
     #[serde(default)]
@@ -92,7 +91,7 @@ pub struct CustomerAccount {
 pub struct Locked {
     pub operator: String,
     pub since: DateTime<FixedOffset>,
-    /// A pause that the operator announced, and not only a till left for a moment.
+    /// The operator is on a break, not just away for a moment.
     pub break_: bool,
 }
 
@@ -101,7 +100,7 @@ pub struct TerminalWork {
     pub tender: TenderKind,
     pub amount: Money,
     pub since: DateTime<FixedOffset>,
-    /// Money goes back.
+    /// A refund or a reversal.
     pub gives_back: bool,
 }
 
@@ -117,13 +116,13 @@ pub enum TillMode {
     Selling,
     /// A tender was taken; the rest is due.
     Paying,
-    /// The terminal is at work, or its answer was lost.
+    /// The terminal is busy, or its answer was lost.
     WaitingForTerminal,
     /// Paid, and the fiscal device has not answered yet.
     WaitingForFiscal,
 }
 
-/// Works, does not, and since when.
+/// A status indicator: whether something works, and since when.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Light {
     pub works: bool,

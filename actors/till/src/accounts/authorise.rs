@@ -1,5 +1,5 @@
-//! May so much be taken? The operation is written down, asked, and its answer written down; a lost answer is a no that gives
-//! back what may have been held.
+//! Authorising an amount: store the operation, send the request, store the answer. A lost answer counts as a decline,
+//! and any hold it may have left is released.
 
 use domain::money::Money;
 use domain::receipt::account::{AccountAsked, Movement, MovementKind, operation_of};
@@ -18,13 +18,14 @@ use crate::books::{Books, refused};
 use crate::settings::SagaStep;
 use crate::store::Changes;
 
-/// Operations that wait to be given back before no new one is begun: a store that is away for days holds no more.
+/// With this many releases pending, no new operation is started: holds must not pile up while the store is offline for
+/// days.
 pub(crate) const RELEASES_MAX: usize = 500;
 
-/// Signs of a card's number that are shown.
+/// How many characters of a card number are shown.
 const LAST_SIGNS: usize = 4;
 
-/// A yes, with what stays.
+/// An approval, and what is left to spend at this store.
 pub(super) struct Yes {
     pub(super) movement: Movement,
     pub(super) here: Money,
@@ -37,7 +38,8 @@ impl Yes {
 }
 
 impl Accounts {
-    /// Ask for what `asked` says; `pin` is what was typed for the card. The receipt waits for the answer; no answer is a no.
+    /// Requests the authorisation; `pin` is the PIN entered for the card. The receipt waits for the answer, and no
+    /// answer counts as a decline.
     pub(super) async fn authorise(
         &mut self,
         books: &mut Books,
@@ -64,7 +66,7 @@ impl Accounts {
                     DeclineCode::WrongPin if pin.is_none() => {
                         return Err(TillError::Asks(Ask::Pin { name: last_signs(&asked.number) }));
                     }
-                    // A store that has lost its place waits for what this till remembers.
+                    // A store that is recovering its books waits for this till's operations.
                     DeclineCode::NotReady => self.tell_again(),
                     _ => {}
                 }
@@ -90,7 +92,7 @@ impl Accounts {
         Ok(())
     }
 
-    /// What was asked in another life, or could not be stored: it is given back.
+    /// Releases an authorisation that was interrupted by a restart or whose answer could not be stored.
     pub(crate) async fn settle_asked(&mut self, books: &mut Books) -> Result<(), TillError> {
         match books.receipt().and_then(|receipt| receipt.account_asked().cloned()) {
             Some(asked) => self.refuse(books, &asked, "interrupted".to_owned(), true).await,
@@ -98,7 +100,7 @@ impl Accounts {
         }
     }
 
-    /// A payment of a sale from a gift card or a customer's account; what was `permitted` is used up with it.
+    /// Pays for a sale from a gift card or a customer account. `permitted` is committed with the payment.
     pub(crate) async fn pay(
         &mut self,
         books: &mut Books,
@@ -119,7 +121,7 @@ impl Accounts {
         Ok(taken)
     }
 
-    /// Does this payment of a sale take from an account, or is it a promise as before there were accounts?
+    /// The wallet that this payment draws on, if any. Credit without an account is only a promise to pay.
     pub(crate) fn takes_from(&self, books: &Books, kind: TenderKind, number: Option<&String>) -> Option<Wallet> {
         match kind.wallet()? {
             Wallet::Credit if number.is_none() && self.wallet_known(books, Wallet::Credit, None).is_none() => None,
@@ -127,7 +129,7 @@ impl Accounts {
         }
     }
 
-    /// What was taken from an account last goes back to it.
+    /// Undoes the last debit from an account.
     pub(crate) async fn give_back(&mut self, books: &mut Books) -> Result<TillReply, TillError> {
         books.may_sell()?;
         books.record(&Input::GiveBack).await?;
@@ -136,12 +138,12 @@ impl Accounts {
     }
 }
 
-/// A new operation, before anybody is asked for it.
+/// A new operation, not yet sent.
 pub(super) fn ask(wallet: Wallet, asset: u32, number: String, amount: Money, up_to: bool) -> AccountAsked {
     AccountAsked { operation: operation_of(Uuid::now_v7()), wallet, asset, number, amount, up_to }
 }
 
-/// None: nobody answered, or what was answered cannot be read.
+/// `None` if there was no answer, or it cannot be decoded.
 async fn ask_for(books: &Books, asked: &AccountAsked, pin: Option<&str>) -> Option<Authorisation> {
     if books.settings.training {
         return Some(Authorisation::Approved(played(asked)));
@@ -193,7 +195,7 @@ fn yes(asked: AccountAsked, approval: Approval) -> Yes {
     Yes { movement, here: approval.here }
 }
 
-/// Playing shop: every account gives what it is asked for.
+/// In training, every request is approved in full.
 fn played(asked: &AccountAsked) -> Approval {
     Approval {
         operation: asked.operation,
@@ -212,7 +214,7 @@ fn last_signs(number: &str) -> String {
     number.chars().skip(skipped).collect()
 }
 
-/// The processing centre's no, with what could be had.
+/// The processing centre's decline as an error, with the available amount.
 fn declined(no: &Declined) -> TillError {
     let mut text = no.code.to_string();
     if let Some(available) = no.available {

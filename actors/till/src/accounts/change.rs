@@ -1,8 +1,8 @@
 //! Change that the customer takes in points.
 //!
-//! The change is the price of the points: a line like that of a gift card, without VAT, added with the payment that leaves
-//! the change. So the cash stays in the drawer as paid for something, and receipts, the fiscal document, the shift and the
-//! head office count it like every other sale of money for later, without a kind of payment of its own.
+//! The change buys the points: a line without VAT, like a gift card's, is added with the payment that leaves the
+//! change. So the cash stays in the drawer as takings, and receipts, the fiscal document, the shift and the head office
+//! count it like any other prepayment. No separate tender kind is needed.
 
 use domain::ids::ItemCode;
 use domain::loyalty;
@@ -24,11 +24,11 @@ use crate::paying::cash_rounding;
 use crate::receipt_text;
 use crate::store::Changes;
 
-/// What such lines have for the code of an item: no catalogue has it.
+/// The item code of such lines; it is not in any catalogue.
 const CODE: &str = "CHANGE";
 
 impl Accounts {
-    /// Take `cash`, and give the change, or as much of it as may be, in points.
+    /// Takes `cash` and gives as much of the change in points as the programme allows.
     pub(crate) async fn keep_change(&self, books: &mut Books, cash: Money) -> Result<(), TillError> {
         let Some(receipt) = books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
         if receipt.opening().kind == ReceiptKind::Return {

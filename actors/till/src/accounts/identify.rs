@@ -1,4 +1,4 @@
-//! Who is this? Asked beside the till: goods are scanned on, and the answer comes when it comes.
+//! Identifying the customer. The request runs in the background, so scanning continues meanwhile.
 
 use actix::Message;
 use domain::loyalty::{self, Clawback};
@@ -18,10 +18,10 @@ use crate::books::{Books, refused};
 use crate::desk::Record;
 use crate::store::Changes;
 
-/// Digits of a card or a phone.
+/// Allowed length of a card or phone number.
 const CUSTOMER_DIGITS: std::ops::RangeInclusive<usize> = 4..=20;
 
-/// The store's word about a customer.
+/// The store's answer to a customer look-up.
 ///
 /// Sender: the till's own task. Repeat: yes.
 #[derive(Clone, Debug, Message)]
@@ -32,7 +32,7 @@ pub(crate) struct CustomerAnswered {
 }
 
 impl Accounts {
-    /// Whose receipt it is. Before the first line it is remembered for the receipt that comes.
+    /// Sets the customer of the receipt, opening one if there is none yet.
     pub(crate) async fn customer(&mut self, books: &mut Books, number: &str) -> Result<TillReply, TillError> {
         books.may_sell()?;
         let number = customer_digits(number).map_err(refused)?;
@@ -70,7 +70,7 @@ impl Accounts {
         });
     }
 
-    /// A customer about whom nobody answered is asked about again; a start has forgotten what was said.
+    /// Repeats a look-up that was not answered, or whose answer was lost in a restart.
     pub(super) fn identify_again(&mut self, books: &Books) {
         let number = books.receipt().and_then(Receipt::customer);
         if number.is_some() && self.customer_known(books).is_none() && self.identifying.borrow().is_none() {
@@ -78,7 +78,7 @@ impl Accounts {
         }
     }
 
-    /// Answers whether the till shows something else now.
+    /// Returns whether the view has changed.
     pub(crate) async fn customer_answered(&mut self, books: &mut Books, answered: CustomerAnswered) -> bool {
         let CustomerAnswered { number, identified } = answered;
         if books.receipt().and_then(Receipt::customer) != Some(&number) {
@@ -94,11 +94,11 @@ impl Accounts {
                 referred_by: customer.referred_by,
                 points: customer.wallets.iter().filter_map(given).collect(),
             }));
-            // A receipt that is on its way to its document goes by the number alone.
+            // A receipt that is already being fiscalised keeps only the number.
             if let Ok(records) = books.decide(&known)
                 && let Err(error) = books.commit(Changes::of(records)).await
             {
-                tracing::warn!(%error, "who the customer is was not stored");
+                tracing::warn!(%error, "cannot store the customer's details");
                 return false;
             }
         }
@@ -106,8 +106,9 @@ impl Accounts {
         true
     }
 
-    /// What the head office says just now of the customer whose goods of `sale` come back. None: it does not say, or the
-    /// sale gave nothing. What it gave on this business day may still be on its way there: then nobody is asked.
+    /// The head office's current data on the customer who is returning goods of `sale`. `None` if it does not answer or
+    /// the sale earned nothing. It is not asked about a sale of this business day, whose points may not have reached it
+    /// yet.
     pub(crate) async fn owner_of(&mut self, books: &Books, sale: &FoundReceipt) -> Option<Customer> {
         let sale = &sale.receipt;
         let loyalty = books.section::<Loyalty>();
@@ -115,7 +116,8 @@ impl Accounts {
             let programme = loyalty::programme_on(&loyalty.programmes, award.asset, sale.business_day);
             programme.is_none_or(|programme| programme.clawback != Clawback::Owe)
         };
-        // Where what is short is owed, it makes no difference, and asking would fetch the customer's rights to this store.
+        // If a shortfall becomes a debt the balance does not matter, and asking would move the customer's spending
+        // rights to this store.
         sale.points.as_ref().filter(|points| points.awards.iter().any(asks))?;
         books.shift().ok().filter(|shift| sale.business_day < shift.business_day)?;
         let number = sale.customer.clone()?;
@@ -133,7 +135,7 @@ impl Accounts {
         self.identifying.borrow().is_some()
     }
 
-    /// What the store said of the customer of the open receipt.
+    /// The store's answer about the customer of the open receipt.
     pub(super) fn customer_known(&self, books: &Books) -> Option<&Identified> {
         let number = books.receipt().and_then(Receipt::customer)?;
         self.customer.as_ref().filter(|(known, _)| known == number).map(|(_, identified)| identified)
@@ -146,21 +148,21 @@ impl Accounts {
         }
     }
 
-    /// The customer's account of this kind, as the store last said.
+    /// The customer's wallet of this kind, as the store last reported it.
     pub(super) fn wallet_known(&self, books: &Books, wallet: Wallet, asset: Option<u32>) -> Option<&WalletState> {
         let is = |state: &&WalletState| state.wallet == wallet && asset.is_none_or(|asset| state.asset == asset);
         self.customer_here(books)?.wallets.iter().find(is)
     }
 }
 
-/// The digits of a card or a phone, however it was written.
+/// The digits of a card or phone number, without punctuation.
 pub(crate) fn customer_digits(number: &str) -> Result<String, Refusal> {
     let digits: String = number.chars().filter(char::is_ascii_digit).collect();
     let only = number.chars().all(|c| c.is_ascii_digit() || " +-()".contains(c));
     if only && CUSTOMER_DIGITS.contains(&digits.len()) { Ok(digits) } else { Err(Refusal::NotACustomer) }
 }
 
-/// Of a wallet of points, if something was given.
+/// What a points wallet has recently earned, if anything.
 fn given(state: &WalletState) -> Option<PointsGiven> {
     let is_given = state.wallet == Wallet::Points && state.earned.is_some();
     is_given.then(|| PointsGiven { asset: state.asset, earned: state.earned, campaigns: state.given.clone() })

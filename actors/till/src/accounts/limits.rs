@@ -1,7 +1,7 @@
-//! What a cashier may give to accounts of a business day: points put back by returns, gift cards loaded.
+//! A cashier's daily limits on credits to accounts: points put back by returns, and gift card loads.
 //!
-//! Counted by the receipts that this till closed, in the desk that every commit stores: neither a restart nor another shift
-//! of the day begins anew. More is for a supervisor to allow, receipt by receipt, before the first money moves.
+//! The totals cover the receipts closed at this till and are stored in the desk, so neither a restart nor a new shift
+//! on the same business day resets them. Beyond a limit a supervisor must approve each receipt before any money moves.
 
 use domain::loyalty::limits;
 use domain::receipt::account::Movement;
@@ -13,8 +13,8 @@ use messages::v1::till::TillError;
 use crate::books::Books;
 use crate::store::Changes;
 
-/// May the open receipt, which begins to be paid and settles accounts so, give what it gives? Lines do not change after
-/// that.
+/// Checks the open receipt, with the movements `settles`, against the limits as payment begins. Its lines cannot change
+/// after that.
 pub(crate) async fn permit_given(books: &mut Books, settles: &[Movement]) -> Result<Changes, TillError> {
     match books.receipt().filter(|receipt| *receipt.state() == State::Open).cloned() {
         Some(receipt) => permit_given_by(books, &receipt, settles).await,
@@ -22,7 +22,7 @@ pub(crate) async fn permit_given(books: &mut Books, settles: &[Movement]) -> Res
     }
 }
 
-/// The same of a receipt that is not stored yet.
+/// The same check for a receipt that is not stored yet.
 pub(crate) async fn permit_given_by(
     books: &mut Books,
     receipt: &Receipt,
@@ -40,7 +40,7 @@ pub(crate) async fn permit_given_by(
         so_far = so_far.and(operation);
     }
     let Some(reached) = reached else { return Ok(Changes::default()) };
-    tracing::info!(till = %books.settings.till, %operator, %reached, "a supervisor must allow what the receipt gives");
+    tracing::info!(till = %books.settings.till, %operator, %reached, "a daily limit on account credits is exceeded");
     let limits::SoFar { put_back, gift_load, operations, .. } = so_far;
     books.permit(Asked::Given { put_back, gift_load, operations }).await
 }

@@ -1,4 +1,4 @@
-//! Points of one receipt, by the rules of the shop's programmes: what may be taken off, and what it earns.
+//! Applies the loyalty programmes to one receipt: how many points may be redeemed, and how many it earns.
 
 use chrono::{NaiveDate, NaiveTime};
 use domain::loyalty::{self, Award, Facts, Given, Line as Goods, Programme};
@@ -16,11 +16,11 @@ use super::authorise::ask;
 use super::{Accounts, programmes};
 use crate::books::{Books, refused};
 
-/// More points than anybody has: for what the rules allow, whoever the customer is.
+/// More points than anybody has: used to find what the rules allow regardless of the balance.
 const ANY: Money = loyalty::POINTS_MAX;
 
 impl Accounts {
-    /// Take points off the lines: asked of the account first; `None` takes as many as there are and may be.
+    /// Redeems points against the lines once the account approves. `None` redeems as many as are available and allowed.
     pub(crate) async fn burn(
         &mut self,
         books: &mut Books,
@@ -55,7 +55,7 @@ impl Accounts {
         let parts = match loyalty::spread_burn(rule, &goods, money) {
             Ok(parts) => parts,
             Err(refusal) => {
-                tracing::warn!(%refusal, "what the account gave cannot be taken off");
+                tracing::warn!(%refusal, "cannot apply the approved points to the lines");
                 if let Some(asked) = asked {
                     self.refuse(books, &asked, "not_used".to_owned(), true).await?;
                 }
@@ -70,14 +70,14 @@ impl Accounts {
         Ok(TillReply { taken: Some(taken), ..books.due_reply() })
     }
 
-    /// The programme whose points the customer has; before the store has said so, the first one that takes points.
+    /// The programme in which the customer has points; until the store has answered, the first programme.
     pub(super) fn burned_by(&self, books: &Books) -> Option<Programme> {
         let programmes = programmes(books);
         let has = |programme: &&Programme| self.wallet_known(books, Wallet::Points, Some(programme.asset)).is_some();
         programmes.iter().find(has).or(programmes.first()).cloned()
     }
 
-    /// Points that may be taken off the open receipt, as far as is known.
+    /// The most points that can be redeemed on the open receipt, as far as the till knows.
     fn points_max(&self, books: &Books) -> Money {
         let Some(receipt) = books.receipt().filter(|receipt| receipt.may_burn().is_ok()) else {
             return Money::ZERO;
@@ -103,7 +103,7 @@ impl Accounts {
         }
     }
 
-    /// All that closing does to accounts.
+    /// All account movements that closing the receipt makes.
     pub(crate) fn movements(&self, books: &Books, receipt: &Receipt) -> (Vec<Movement>, Option<Box<ReceiptPoints>>) {
         let mut movements = receipt.movements();
         let sum = |movements: &[Movement], kind| -> Money {
@@ -114,7 +114,7 @@ impl Accounts {
         let taken_back = sum(&movements, MovementKind::TakeBack);
         let (given, points) = given(books, receipt);
         let day = books.shift().ok().map(|shift| shift.business_day);
-        // What is not active yet is not in the balance that can be spent.
+        // Points that are not active yet do not count towards the spendable balance.
         let active = |movement: &&Movement| {
             movement.wallet == Wallet::Points
                 && movement.lots.iter().all(|lot| day.is_none_or(|day| lot.is_active(day)))
@@ -130,7 +130,7 @@ impl Accounts {
             points.kept = kept;
             let asset = self.burned_by(books).map(|programme| programme.asset);
             let before = self.wallet_known(books, Wallet::Points, asset).filter(|_| asset.is_some());
-            // What an account does not have is owed, and its balance is not below zero.
+            // A shortfall becomes a debt; the balance never goes below zero.
             let after = |before: Money| (before - burned + put_back + active - taken_back).max(Money::ZERO);
             points.balance = before.map(|wallet| after(wallet.balance));
         }
@@ -156,7 +156,7 @@ fn earns(books: &Books, receipt: &Receipt) -> Vec<(Programme, Vec<Award>)> {
     earned.filter(|(_, awards)| !awards.is_empty()).collect()
 }
 
-/// What a sale that closes does to accounts beside what was taken: it loads gift cards and earns points.
+/// The credits that closing a sale makes: gift card loads and earned points.
 fn given(books: &Books, receipt: &Receipt) -> (Vec<Movement>, Option<Box<ReceiptPoints>>) {
     let mut movements: Vec<Movement> = receipt.live_lines().filter_map(load).collect();
     if receipt.opening().kind == ReceiptKind::Return {
@@ -189,7 +189,7 @@ fn given(books: &Books, receipt: &Receipt) -> (Vec<Movement>, Option<Box<Receipt
     (movements, Some(Box::new(points)))
 }
 
-/// What decides how much one programme gives to a customer.
+/// The facts that determine how much a customer earns in one programme.
 fn facts(known: &KnownCustomer, asset: u32, day: NaiveDate, at: NaiveTime) -> Facts {
     let given = known.given_by(asset);
     let earned = given.and_then(|given| given.earned).filter(|(earned_on, _)| *earned_on == day);
@@ -206,14 +206,14 @@ fn facts(known: &KnownCustomer, asset: u32, day: NaiveDate, at: NaiveTime) -> Fa
     }
 }
 
-/// Money of a return that was kept for points.
+/// The part of a refund that is withheld for points already spent.
 fn kept_for_points(receipt: &Receipt) -> Money {
     let tenders = receipt.tenders().iter().filter(|tender| tender.kind == TenderKind::Points);
     let returns = receipt.opening().kind == ReceiptKind::Return && receipt.opening().of.is_some();
     if returns { tenders.map(|tender| tender.amount).sum() } else { Money::ZERO }
 }
 
-/// The lines as rules of burning look at them: points are a discount, so what takes no discount takes no points.
+/// The lines as the redemption rules see them. Points are a discount, so lines that allow no discount are excluded.
 fn goods_to_burn(receipt: &Receipt) -> Vec<Goods> {
     receipt.live_lines().map(|line| goods(line, line.traits.no_discount)).collect()
 }

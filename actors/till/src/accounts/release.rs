@@ -1,4 +1,4 @@
-//! Giving back what was held and not used, until the store has heard it.
+//! Releases unused holds, retrying until the store confirms.
 
 use actix::Message;
 use link::requests::RELEASE;
@@ -11,10 +11,10 @@ use crate::books::Books;
 use crate::desk::Record;
 use crate::store::Changes;
 
-/// Operations that are given back in one go.
+/// Most holds released in one batch.
 const BATCH_MAX: usize = 16;
 
-/// The store has heard that these operations are given back.
+/// The store has confirmed the release of these operations.
 ///
 /// Sender: the till's own task. Repeat: yes.
 #[derive(Clone, Debug, Message)]
@@ -57,12 +57,12 @@ impl Accounts {
         }
         match books.commit(Changes::of(records)).await {
             Ok(()) => self.release_held(books),
-            Err(error) => tracing::warn!(%error, "what was given back to accounts was not stored"),
+            Err(error) => tracing::warn!(%error, "cannot store the confirmed releases"),
         }
     }
 }
 
-/// Whatever the store says but "later", it has heard it.
+/// Any answer except "try again later" confirms the release.
 fn is_final(answer: &Authorisation) -> bool {
     let later = |no: &Declined| matches!(no.code, DeclineCode::NotReady | DeclineCode::Busy);
     !matches!(answer, Authorisation::Declined(no) if later(no))

@@ -1,9 +1,10 @@
-//! What a return does to accounts: points go back as they were taken, what was earned is taken back, gift cards get their
-//! money again. All of it is a function of the sale and of what came back before, so all returns together do it exactly once.
+//! What a return does to accounts: redeemed points go back to their lots, earned points are clawed back, gift cards are
+//! refunded. All of it depends only on the sale and its earlier returns, so all returns together undo the sale exactly
+//! once.
 //!
-//! Points that must be taken back and are spent already are paid for with the refund, where the programme says so: the goods
-//! come back for what they cost, so that turnover and VAT are those of the sale, and a tender of points stands for the money
-//! that is kept. Only what the account then still has, or owes, is taken from it.
+//! If points to be clawed back are already spent, the programme may withhold their value from the refund. The goods are
+//! still returned at what they cost, so that turnover and VAT match the sale, and a points tender represents the money
+//! withheld. Only what the account still has, or will owe, is debited.
 
 use std::collections::BTreeMap;
 
@@ -28,18 +29,17 @@ use crate::finding::ask_above;
 use crate::store::{self, Changes};
 use crate::wire::{self, returned};
 
-/// What a return does to points, to be written down before its money goes back.
+/// What a return does to points; stored before any money is refunded.
 #[derive(Debug, Default)]
 pub(crate) struct Settling {
     pub(crate) movements: Vec<Movement>,
-    /// Money of the refund that stands for points which were spent already.
+    /// Money withheld from the refund for points already spent.
     pub(crate) kept: Money,
 }
 
-/// What `receipt`, a return of the found sale, does to points. `customer` is what the head office says of the customer
-/// just now. Without its word, and for goods that were sold on this business day, no money is kept: the customer may
-/// well have the points, so all of them are taken back, and what the account turns out not to have is owed there,
-/// whatever the programme says.
+/// What `receipt`, a return of the sale `found`, does to points. `customer` is the head office's current data. Without
+/// it, and for goods sold on this business day, no money is withheld: the customer may well have the points, so all of
+/// them are clawed back, and any shortfall becomes a debt whatever the programme says.
 pub(crate) fn settles(books: &Books, receipt: &Receipt, found: &FoundReceipt, customer: Option<&Customer>) -> Settling {
     let now = coming_back(receipt);
     let mut settling = Settling::default();
@@ -64,14 +64,14 @@ pub(crate) fn settles(books: &Books, receipt: &Receipt, found: &FoundReceipt, cu
     settling
 }
 
-/// Points that are not active yet wait where they were put; another customer's are no matter of this refund.
+/// Points that are not active yet cannot have been spent, and another customer's points do not affect this refund.
 fn may_be_spent(books: &Books, taken: &Movement) -> bool {
     let day = books.shift().ok().map(|shift| shift.business_day);
     let active = |lot: &Lot| day.is_none_or(|day| lot.is_active(day));
     !taken.number.is_empty() && (taken.lots.is_empty() || taken.lots.iter().any(active))
 }
 
-/// The same for the open return, before money goes back; nothing more after that.
+/// [`settles`] for the open return. Empty once the refund has begun.
 pub(crate) async fn settling(books: &Books, accounts: &mut Accounts, found: &FoundReceipt) -> Settling {
     let begins = |receipt: &&Receipt| *receipt.state() == State::Open && receipt.opening().kind == ReceiptKind::Return;
     if books.receipt().filter(begins).is_none() {
@@ -82,7 +82,7 @@ pub(crate) async fn settling(books: &Books, accounts: &mut Accounts, found: &Fou
     receipt.map(|receipt| settles(books, receipt, found, customer.as_ref())).unwrap_or_default()
 }
 
-/// Write it down.
+/// Commits the movements, and a points tender for the money withheld.
 pub(crate) async fn settle(books: &mut Books, settling: Settling) -> Result<(), TillError> {
     let Settling { movements, kept } = settling;
     if movements.is_empty() && kept.is_zero() {
@@ -139,8 +139,7 @@ fn earned_back(books: &Books, found: &FoundReceipt, now: &BTreeMap<u32, Quantity
     movements
 }
 
-/// A tender of a return that goes back to an account of the sale, as much as was paid so; None: the sale was not paid
-/// from such an account.
+/// A refund to an account that paid for the sale, up to the amount it paid. `None` if the tender involves no account.
 pub(crate) async fn refund_to_account(
     books: &Books,
     found: &FoundReceipt,
@@ -171,8 +170,8 @@ pub(crate) async fn refund_to_account(
     Err(refused(Refusal::PutBackTooMuch { left: all_left }))
 }
 
-/// What can go back to one account of this kind: of the payment of the sale that has something left, the last. Without
-/// limit where the kind is of no account.
+/// The most that can be refunded to one account of this kind: the rest of the sale's last payment that is not fully
+/// refunded. Unlimited if no such account paid.
 pub(crate) async fn put_back_left(books: &Books, found: &FoundReceipt, kind: TenderKind) -> Result<Money, TillError> {
     let mut left = AMOUNT_MAX;
     for operation in paid_by(found, kind, None) {
@@ -184,7 +183,7 @@ pub(crate) async fn put_back_left(books: &Books, found: &FoundReceipt, kind: Ten
     Ok(left)
 }
 
-/// What earlier returns, and this one, gave back of an operation.
+/// How much of an operation earlier returns and this one have already refunded.
 async fn put_back_before(books: &Books, found: &FoundReceipt, of: Uuid) -> Result<Money, TillError> {
     let mut by: Vec<_> = found.returned.iter().map(|returned| returned.by).collect();
     by.sort_unstable();
@@ -224,7 +223,7 @@ fn paid_by<'a>(found: &'a FoundReceipt, kind: TenderKind, number: Option<&str>) 
     found.receipt.accounts.iter().rev().filter(paid_so).collect()
 }
 
-/// What of each sold line comes back with this receipt.
+/// The quantity of each sold line that this receipt returns.
 fn coming_back(receipt: &Receipt) -> BTreeMap<u32, Quantity> {
     let mut now = BTreeMap::new();
     for line in receipt.live_lines() {
@@ -236,7 +235,7 @@ fn coming_back(receipt: &Receipt) -> BTreeMap<u32, Quantity> {
     now
 }
 
-/// Points that were taken off what comes back, of the lots of which they were taken: the last of them first.
+/// Puts the points redeemed on the returned goods back into their lots, last lot first.
 fn points_back(found: &FoundReceipt, now: &BTreeMap<u32, Quantity>) -> Option<Movement> {
     let burned =
         |operation: &&AccountOperation| operation.kind == MovementKind::Spend && operation.wallet == Wallet::Points;
@@ -284,7 +283,7 @@ fn goods(line: &ReceiptLine) -> Goods {
     }
 }
 
-/// A programme that is not published any more: what it gave is taken back in proportion to the money.
+/// Stands in for a programme that is no longer published: its points are clawed back in proportion to the money.
 fn forgotten(asset: u32, sale: &Sale) -> Programme {
     Programme {
         asset,

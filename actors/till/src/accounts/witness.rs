@@ -1,5 +1,5 @@
-//! A till remembers what its closed receipts did to accounts, and tells its store: when the line comes up, and every few
-//! seconds while it is up. A store that was restored from an old copy learns what it forgot.
+//! Reports the account operations of closed receipts to the store, on connecting and every few seconds after that. This
+//! is how a store restored from an old backup recovers what it lost.
 
 use std::time::Duration;
 
@@ -16,25 +16,25 @@ use crate::books::Books;
 use crate::desk::Record;
 use crate::store::{self, Changes};
 
-/// While the line is up. A store that has started again gives no points of anybody before all its tills have spoken, idle ones
-/// too.
+/// The interval while connected. A restarted store lets nobody spend points until all its tills have reported, even
+/// idle ones.
 const TELL_EVERY: Duration = Duration::from_secs(5);
-/// Receipts that are read for one message; most have no operations.
+/// Most receipts read for one message; the majority have no operations.
 const RECEIPTS_READ_MAX: u64 = 500;
-/// Operations after which a message is full: some 300 kB, far below the largest body.
+/// A message is full at this many operations: about 300 kB, far below the body limit.
 const OPERATIONS_TOLD_MAX: usize = 1_000;
 
-/// How far the store was told.
+/// Progress of the reports to the store.
 #[derive(Debug, Default)]
 pub(super) struct Witness {
     asking: bool,
-    /// When the store last answered. None: the line was down since.
+    /// When the store last answered. `None`: the next report is due at once, as after a lost connection.
     heard: Option<Instant>,
-    /// The last receipt that it was told of; none: from the beginning of what it wants.
+    /// The last receipt reported; `None`: start from the first one the store needs.
     told: Option<u64>,
-    /// The store wants to hear all from this day, whatever it wanted before.
+    /// The store has asked for everything from this day on, overriding what it asked for earlier.
     wanted_from: Option<NaiveDate>,
-    /// The furthest mark that came with an approval since the start.
+    /// The highest mark of the store's book seen since start-up.
     mark: u64,
 }
 
@@ -44,7 +44,7 @@ impl Witness {
     }
 }
 
-/// The store's answer to what it was told.
+/// The store's answer to a report.
 ///
 /// Sender: the till's own task. Repeat: yes.
 #[derive(Clone, Debug, Message)]
@@ -66,7 +66,7 @@ impl Accounts {
         let (operations, up_to) = match self.operations_to_tell(books).await {
             Ok(operations) => operations,
             Err(error) => {
-                tracing::warn!(%error, "what receipts did to accounts cannot be read");
+                tracing::warn!(%error, "cannot read the account operations of closed receipts");
                 return;
             }
         };
@@ -79,7 +79,7 @@ impl Accounts {
         });
     }
 
-    /// The store must hear all that it may have lost, now.
+    /// Starts the report over at once, in case the store has lost something.
     pub(super) fn tell_again(&mut self) {
         let witness = &mut self.witness;
         if !witness.asking {
@@ -90,7 +90,7 @@ impl Accounts {
         }
     }
 
-    /// What the store is told next, and the last receipt of it.
+    /// The next report, and the number of the last receipt it covers.
     async fn operations_to_tell(&self, books: &Books) -> Result<(TillOperations, u64), sea_orm::DbErr> {
         let witness = &self.witness;
         let database = &books.database.reader;
@@ -133,7 +133,7 @@ impl Accounts {
         let witness = &mut self.witness;
         witness.asking = false;
         let Some(OperationsTaken { keep_from, tell_from, mark }) = taken else {
-            // When the line is up again it hears all that it may have lost.
+            // After reconnecting, report everything again: the store may have lost some of it.
             (witness.heard, witness.told) = (None, None);
             return;
         };
@@ -152,7 +152,7 @@ impl Accounts {
         if (from, mark) != (desk.operations_from, desk.store_mark) {
             let kept = Record::OperationsKept { from, mark };
             if let Err(error) = books.commit(Changes::of(vec![kept])).await {
-                tracing::warn!(%error, "from when the store needs operations was not stored");
+                tracing::warn!(%error, "cannot store the progress of account reports");
             }
         }
         if again && let Some(scope) = &self.scope {

@@ -1,7 +1,7 @@
 //! Writing items, with the barcodes and the words by which they are found.
 //!
-//! What an item was known by is told from its old row, so no table needs an index back to the item. A barcode that two
-//! items claim belongs to the one that changed last; when that one gives it up or goes, the other has it again.
+//! An item's previous identities are read from its old row, so no table needs an index by item. A barcode shared by two
+//! items belongs to the one that changed last; if that one drops it or is deleted, it reverts to the other.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -15,18 +15,18 @@ use super::rows::{BARCODE, CODE, PLU, words_of};
 use super::sink::{batch_of, insert, signed};
 use crate::store::statement;
 
-/// Identities that wait in the small table before they go to the large one together: enough to write most of its pages
-/// once for many of them, few enough to move in a fraction of a second.
+/// How many identities collect in the small table before they move to the large one: enough to spread each page write
+/// over many rows, few enough to move in a fraction of a second.
 const IDENTITIES_RECENT_MAX: i64 = 100_000;
 
-/// An item that is there already.
+/// An item that is already stored.
 struct Old {
     id: i64,
     /// `None` if its row cannot be read; then nothing points to it.
     item: Option<Item>,
 }
 
-/// Rows that wait for their statement.
+/// Rows collected for batch inserts.
 #[derive(Default)]
 struct Writes {
     items: Vec<[Value; 3]>,
@@ -72,7 +72,7 @@ pub(super) async fn keep(transaction: &DatabaseTransaction, changes: Vec<Change>
     write(transaction, writes).await
 }
 
-/// The item of a change; `None` if it is removed, or cannot be read: goods of an unknown price are not sold.
+/// The item in a change; `None` if it is deleted or cannot be decoded: goods with an unknown price are not sold.
 fn read(change: &Change) -> Option<Item> {
     if change.deleted {
         return None;
@@ -91,7 +91,7 @@ fn identities(item: &Item) -> BTreeSet<(i32, String)> {
 }
 
 async fn write(transaction: &DatabaseTransaction, mut writes: Writes) -> Result<(), DbErr> {
-    // In the order of the index each page is visited once.
+    // Inserting in index order visits each page once.
     writes.identities.sort_by(|a, b| text(&a[0]).cmp(text(&b[0])));
     let newer = "ON CONFLICT (id) DO UPDATE SET version = excluded.version, body = excluded.body";
     insert(transaction, "INSERT INTO item (id, version, body)", writes.items, newer).await?;
@@ -121,7 +121,7 @@ async fn last_id(transaction: &DatabaseTransaction) -> Result<i64, DbErr> {
     row.map_or(Ok(0), |row| row.try_get_by_index(0))
 }
 
-/// Those of the changed items that are there already, by code.
+/// The stored versions of the changed items, by code.
 async fn olds(transaction: &DatabaseTransaction, changes: &[Change]) -> Result<HashMap<String, Old>, DbErr> {
     let mut olds = HashMap::new();
     let mut left = changes;

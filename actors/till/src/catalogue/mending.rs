@@ -1,7 +1,7 @@
-//! The catalogue compared with the store's: all rows as they lie in the file, and items that are put right.
+//! Comparing the catalogue with the store's: reads all stored rows and repairs the items that differ.
 //!
-//! Whatever changed a row by hand may have left anything behind, so a wrong item is taken out with all by which it is found,
-//! and put in anew.
+//! A manual edit may have left anything behind, so a wrong item is deleted with all its index entries and inserted
+//! again.
 
 use std::collections::HashMap;
 
@@ -16,22 +16,21 @@ use super::items;
 use super::sink::Bodies;
 use crate::store::statement;
 
-/// Rows that are read at once.
 const PAGE_ROWS: i64 = 2_000;
 
-/// All of an item that is needed to compare it.
+/// The only field of an item that a comparison needs.
 #[derive(Deserialize)]
 struct Keyed {
     code: ItemCode,
 }
 
-/// Rows of some buckets as they lie here.
+/// The stored rows of some buckets.
 #[derive(Default)]
 pub(super) struct Own {
     pub(super) rows: Vec<Change>,
-    /// The till's own numbers of items.
+    /// Row ids of the items, by code.
     pub(super) ids: HashMap<String, i64>,
-    /// Numbers of items that cannot be read, or are there twice.
+    /// Row ids of unreadable or duplicate items.
     pub(super) broken: Vec<i64>,
 }
 
@@ -58,7 +57,7 @@ impl Own {
     }
 }
 
-/// Show every row with its number to `look`; the key of an item that cannot be read is empty.
+/// Calls `look` with the id and content of every row. An unreadable item has an empty key.
 pub(super) async fn look_through<C: ConnectionTrait>(
     db: &C,
     table: Option<Bodies>,
@@ -93,7 +92,7 @@ pub(super) async fn look_through<C: ConnectionTrait>(
     }
 }
 
-/// Put `put` in place of what is there, take out `gone` and what is broken.
+/// Replaces the items in `put`, and deletes those in `gone` and `broken`.
 pub(super) async fn items(
     transaction: &DatabaseTransaction,
     put: Vec<Change>,

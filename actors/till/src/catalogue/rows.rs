@@ -13,17 +13,17 @@ use serde::de::DeserializeOwned;
 use super::Catalogue;
 use crate::store::statement;
 
-/// Kinds of `pos_identity`: a barcode, the item's own code, the number that scales use.
+/// Kinds of `pos_identity`: barcode, item code, PLU.
 pub(super) const BARCODE: i32 = 0;
 pub(super) const CODE: i32 = 1;
 pub(super) const PLU: i32 = 2;
 
-/// A way by which an item may be known.
+/// An identity of an item: kind and value.
 pub(super) type KnownAs<'a> = (i32, &'a str);
-/// Ways that are asked for at once.
+/// Identities tried in one query.
 pub(super) const WAYS: usize = 3;
 
-/// Names that are looked at to find the best few: a word that more goods have does not tell them apart.
+/// How many matching names are ranked. A word that matches more is too common to tell goods apart.
 const NAMES_LOOKED_AT: i64 = 200;
 
 pub(super) async fn cursor<C: ConnectionTrait>(db: &C, dataset: &str) -> Result<u64, DbErr> {
@@ -35,16 +35,16 @@ pub(super) async fn cursor<C: ConnectionTrait>(db: &C, dataset: &str) -> Result<
     }
 }
 
-/// Forget how far datasets of another layout have come.
+/// Resets the cursors of datasets stored in another layout, so that they are reloaded.
 pub(super) async fn load_again_unless<C: ConnectionTrait>(db: &C, layout: i64) -> Result<(), DbErr> {
     let other = db.execute_raw(statement("DELETE FROM dataset_cursor WHERE layout <> ?", [layout.into()])).await?;
     if other.rows_affected() > 0 {
-        tracing::info!(layout, "the catalogue of another layout is loaded again");
+        tracing::info!(layout, "the catalogue layout has changed: reloading");
     }
     Ok(())
 }
 
-/// The item that is known in the first of these ways that any item is known in; of several the one that changed last.
+/// The item with the first of these identities that matches; if several have it, the one that changed last.
 pub(super) async fn item<C: ConnectionTrait>(db: &C, ways: [KnownAs<'_>; WAYS]) -> Result<Option<Item>, DbErr> {
     let select = "SELECT claim.kind, claim.value, item.version, item.body FROM (
             SELECT kind, value, item FROM pos_identity WHERE value IN (?1, ?2, ?3) UNION ALL
@@ -68,7 +68,7 @@ pub(super) async fn settings<C: ConnectionTrait>(db: &C) -> Result<HashMap<Strin
     rows.iter().map(|row| Ok((row.try_get_by_index(0)?, row.try_get_by_index(1)?))).collect()
 }
 
-/// Names as they are indexed: one letter for two that people write for each other.
+/// Normalises a name for the index: people write "е" and "ё" interchangeably.
 pub(super) fn words_of(name: &str) -> String {
     name.replace('ё', "е").replace('Ё', "Е")
 }
@@ -79,7 +79,7 @@ impl Catalogue {
         self.reader().query_one_raw(select).await?.map(|row| body(&row, 0)).transpose()
     }
 
-    /// The person whose card says this. Staff lists are short, so they are looked through.
+    /// The operator with this card. Staff lists are short, so a full scan is fine.
     pub async fn operator_by_card(&self, card_hash: &str) -> Result<Option<Operator>, DbErr> {
         for row in self.reader().query_all_raw(statement("SELECT body FROM operator", [])).await? {
             let operator: Operator = body(&row, 0)?;
@@ -90,7 +90,7 @@ impl Catalogue {
         Ok(None)
     }
 
-    /// Items whose names have all words of `text`, or words that begin with them; the whole name first.
+    /// Items whose names contain every word of `text`, whole or as a prefix. An exact match comes first.
     pub async fn by_name(&self, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
         let wanted = words_of(text).to_lowercase();
         let words = wanted.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
@@ -111,10 +111,10 @@ impl Catalogue {
     }
 }
 
-/// Items of which a barcode, a code or a scales' number begins with `text`, by that number.
+/// Items whose barcode, code or PLU begins with `text`, ordered by that value.
 pub(super) async fn items_by_code<C: ConnectionTrait>(db: &C, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
-    // All that begins with a text lies between it and the text before the last character there is.
-    // Each table gives its first few by its own order, so that a short text never sorts a million.
+    // Every value with the prefix sorts between the prefix and the prefix followed by the highest character. Each table
+    // returns only its first few in index order, so a short prefix never sorts a million rows.
     let select = "SELECT item.body FROM (
             SELECT value, item FROM (SELECT value, item FROM pos_identity
                 WHERE value >= ?1 AND value < ?2 ORDER BY value LIMIT ?3) UNION ALL
@@ -127,7 +127,7 @@ pub(super) async fn items_by_code<C: ConnectionTrait>(db: &C, text: &str, limit:
     let mut items: Vec<Item> = Vec::with_capacity(rows.len());
     for row in &rows {
         let item: Item = body(row, 0)?;
-        // An item is known in several ways that begin alike.
+        // Several identities of one item may share the prefix.
         if items.iter().all(|known| known.code != item.code) {
             items.push(item);
         }
@@ -135,15 +135,15 @@ pub(super) async fn items_by_code<C: ConnectionTrait>(db: &C, text: &str, limit:
     Ok(items)
 }
 
-/// The in-store rules. One that makes no sense is left out and logged: the rest of the shop's labels stay readable.
+/// The in-store barcode rules. An invalid one is logged and skipped, so that the other labels can still be read.
 pub(super) async fn rules<C: ConnectionTrait>(db: &C) -> Result<InStoreRules, DbErr> {
     let rows = db.query_all_raw(statement("SELECT body FROM barcode_rule", [])).await?;
     let mut rules = Vec::with_capacity(rows.len());
     for row in &rows {
         match body::<BarcodeRule>(row, 0).map(|rule| rule.checked()) {
             Ok(Ok(rule)) => rules.push(rule),
-            Ok(Err(bad)) => tracing::error!(reason = %bad, "a barcode rule is left out"),
-            Err(unreadable) => tracing::error!(reason = %unreadable, "a barcode rule is left out"),
+            Ok(Err(bad)) => tracing::error!(reason = %bad, "skipping an invalid barcode rule"),
+            Err(unreadable) => tracing::error!(reason = %unreadable, "skipping an invalid barcode rule"),
         }
     }
     Ok(InStoreRules::new(rules))

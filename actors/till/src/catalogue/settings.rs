@@ -1,5 +1,5 @@
-//! The till's settings as they came, each section decoded when it is first asked for: a view asks for several, and one may have
-//! hundreds of kilobytes.
+//! The till settings as received. Each section is decoded on first use and cached: every view reads several, and one
+//! may be hundreds of kilobytes.
 
 use std::any::Any;
 use std::collections::HashMap;
@@ -12,7 +12,7 @@ use messages::v1::settings::Section;
 /// A section and the store for which it was looked up.
 type Decoded = (StoreId, Arc<dyn Any + Send + Sync>);
 
-/// All sections of one moment. New settings are a new one.
+/// A snapshot of all sections, replaced when new settings arrive.
 #[derive(Debug, Default)]
 pub(super) struct Settings {
     bodies: HashMap<String, Vec<u8>>,
@@ -24,7 +24,7 @@ impl Settings {
         Settings { bodies, decoded: Mutex::default() }
     }
 
-    /// That of the store, or the chain's, or as it is by default.
+    /// The store's own section, else the chain's, else the default.
     pub(super) fn section<S: Section>(&self, store: &StoreId) -> Arc<S> {
         let mut decoded = self.decoded.lock().unwrap_or_else(PoisonError::into_inner);
         let known = decoded.get(S::NAME).filter(|(of, _)| of == store).map(|(_, section)| section.clone());

@@ -1,8 +1,8 @@
-//! What the link delivers, into the catalogue's file: rows and version in one transaction.
+//! Writes what the link delivers to the catalogue file: rows and version in one transaction.
 //!
 //! Invariants:
-//! - A delivery is kept whole or not at all. The link delivers a change at once and a first load in parts, each of which
-//!   brings the version that it reaches, so a load that breaks off goes on from there.
+//! - A delivery is stored completely or not at all. The link delivers a change in one piece and an initial load in
+//!   parts. Each part carries the version it reaches, so an interrupted load resumes from there.
 //! - What is not newer than the version already reached is ignored, so a delivery may be repeated, and a row that was
 //!   removed does not come back.
 
@@ -20,7 +20,7 @@ use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Value};
 use super::{LAYOUT, Shared, items, mending, rows};
 use crate::store::statement;
 
-/// Rows of one statement. Only these sizes occur, so that few statements are prepared and kept in memory.
+/// Rows per statement. Only these sizes are used, so that few statements are prepared and cached.
 const BATCH_ROWS: [usize; 3] = [256, 16, 1];
 
 /// The writing end of a [`super::Catalogue`].
@@ -103,7 +103,7 @@ impl CatalogueSink {
         CatalogueSink { shared }
     }
 
-    /// After the commit: what is held in memory follows.
+    /// Updates what is cached in memory, after the commit.
     async fn changed(&self, dataset: &'static str, reached: u64) -> Result<(), DbErr> {
         match dataset {
             ITEMS => self.shared.items_version.store(reached, Ordering::Release),
@@ -122,7 +122,7 @@ pub(super) struct Bodies {
     pub(super) key: &'static str,
 }
 
-/// Where a dataset lies; items have tables of their own.
+/// The table of a dataset; `None` for items, which have their own tables.
 fn table_of(dataset: &str) -> Result<Option<Bodies>, DbErr> {
     match dataset {
         ITEMS => Ok(None),
@@ -154,7 +154,7 @@ async fn keep_bodies(
     insert(transaction, &format!("INSERT OR REPLACE INTO {table} ({key}, version, body)"), kept, "").await
 }
 
-/// Insert `rows` in statements of few sizes.
+/// Inserts `rows` in batches of [`BATCH_ROWS`].
 pub(super) async fn insert<const COLUMNS: usize>(
     transaction: &DatabaseTransaction,
     into: &str,
@@ -177,7 +177,7 @@ pub(super) async fn insert<const COLUMNS: usize>(
     Ok(())
 }
 
-/// The sizes of [`insert`], for a list of `count` that is asked for with `IN`.
+/// The largest batch size that fits into `count`, for queries with a list of values.
 pub(super) fn batch_of(count: usize) -> usize {
     BATCH_ROWS.into_iter().find(|size| *size <= count).unwrap_or(count)
 }

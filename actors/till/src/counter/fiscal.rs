@@ -1,4 +1,5 @@
-//! Asking the fiscal device, so that nothing is done twice: what it was before, what it did, and only then again.
+//! Requests to the fiscal device. So that nothing is done twice, a retry first compares the device with its earlier
+//! state.
 
 use devices::fiscal::{
     FiscalDevice, FiscalDocumentKind, FiscalError, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt, FiscalSign,
@@ -11,16 +12,16 @@ use domain::tender::FiscalForm;
 
 use crate::desk::{Begun, Operation};
 
-/// Times that a device which does not answer is looked at and asked again before a person must come.
+/// How many times a silent device is checked and retried before a person must step in.
 pub(crate) const TRIES_MAX: u32 = 3;
 
-/// Why what the device was asked for is not done, as far as is known.
+/// Why a request to the device did not complete.
 pub(crate) enum NotDone {
-    /// Surely not done.
+    /// Certainly not done.
     Refused(Reason),
     /// It did something that this till did not ask for.
     Conflict(String),
-    /// It cannot be asked.
+    /// The device is unreachable, so the outcome is unknown.
     NotKnown(Reason),
 }
 
@@ -30,7 +31,7 @@ impl From<FiscalError> for NotDone {
     }
 }
 
-/// What goes to the device; none if nothing of the receipt has an amount.
+/// The fiscal document for a receipt; `None` if no line has an amount.
 pub(crate) fn document(receipt: &Receipt, operator: &str) -> Option<FiscalReceipt> {
     let lines: Vec<FiscalLine> = on_document(receipt)
         .map(|line| FiscalLine {
@@ -84,7 +85,7 @@ pub(crate) async fn baseline(device: &mut dyn FiscalDevice) -> Result<Baseline, 
     Ok(Baseline { device: state.device, last_document: state.last_document })
 }
 
-/// Look what became of `document`: its sign, or nothing. A document that was only begun is cancelled.
+/// Finds out whether `document` was registered, and returns its sign if so. A half-finished document is cancelled.
 pub(crate) async fn inquire(
     device: &mut dyn FiscalDevice,
     before: &Baseline,
@@ -133,7 +134,7 @@ async fn look(
     }
 }
 
-/// Do what was begun, whether it is the first time or not. A movement of cash has no sign.
+/// Performs the operation; safe to call again after an interruption. A cash movement has no sign.
 pub(crate) async fn perform(
     device: &mut dyn FiscalDevice,
     begun: &Begun,
@@ -175,7 +176,7 @@ async fn turn_shift(
     Err(NotDone::NotKnown(no_answer()))
 }
 
-/// Bring the device's drawer register to `target`. Repeating it does no harm.
+/// Brings the device's drawer register to `target`. Idempotent.
 async fn align_drawer(device: &mut dyn FiscalDevice, target: Money) -> Result<(), FiscalError> {
     let mut last = None;
     for _ in 0..TRIES_MAX {

@@ -1,5 +1,4 @@
-//! What a customer gets in hand: the drawer opens, the receipt is printed; and once more later, always marked as a copy and
-//! counted.
+//! Opening the drawer and printing the receipt. Reprints are always marked as copies and counted.
 
 use devices::printer::PrintLine;
 use devices::printer::escpos::to_text;
@@ -17,7 +16,7 @@ use crate::desk::Record;
 use crate::receipt_text::{self, Paper};
 use crate::store::{self, Changes};
 
-/// Receipts that are listed to choose from.
+/// How many recent receipts are listed.
 const LISTED: u64 = 20;
 
 pub(crate) async fn list_receipts(books: &Books) -> Result<TillReply, TillError> {
@@ -47,7 +46,7 @@ impl Devices {
         Ok(TillReply { receipt: Some(Box::new(receipt)), notes: vec![format!("copy {copy}")], ..TillReply::default() })
     }
 
-    /// The drawer and the paper, after the receipt is stored, and once: a restart does not repeat them.
+    /// Opens the drawer and prints, once the receipt is stored. A restart does not repeat this.
     pub(crate) async fn hand_over(&mut self, books: &Books, reply: &TillReply) {
         let cash = |receipt: &messages::v1::receipt::Receipt| {
             receipt.tenders.iter().any(|tender| tender.tender == TenderKind::Cash)
@@ -60,8 +59,8 @@ impl Devices {
         self.print_closed(books, reply).await;
     }
 
-    /// A receipt that closed just now, where it is printed by the till; in training always. A sale does not fail by its paper:
-    /// it can be printed again.
+    /// Prints the receipt that has just closed if the settings ask for it, and always in training. A printer fault does
+    /// not fail the sale: the receipt can be reprinted.
     async fn print_closed(&mut self, books: &Books, reply: &TillReply) {
         let settings = books.section::<ReceiptText>();
         let wanted = settings.print_sales || books.settings.training;

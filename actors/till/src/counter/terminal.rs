@@ -1,5 +1,5 @@
-//! Asking a payment terminal, so that money moves once: where it stood is stored before it is asked, and after a lost
-//! answer or a crash it is asked what it did.
+//! Requests to a payment terminal. So that money moves only once, the terminal's state is stored before each request,
+//! and after a lost answer or a crash the till asks it for the outcome.
 
 use devices::terminal::{Approval, Outcome, PaymentTerminal, TerminalError, TerminalOperation, TerminalRequest};
 use domain::money::Money;
@@ -14,13 +14,13 @@ use crate::books::{Books, refused};
 use crate::settings::SagaStep;
 use crate::store::Changes;
 
-/// Times that a terminal which does not answer is asked what it did before a person must come.
+/// How many times a silent terminal is asked for the outcome before a person must step in.
 const TRIES_MAX: u32 = 3;
 
-/// How an asking ended.
+/// The outcome of a request.
 pub(crate) enum Said {
     Yes(Proof),
-    /// Surely no money moved.
+    /// It is certain that no money moved.
     No(Reason),
     NotKnown(Reason),
 }
@@ -37,7 +37,7 @@ impl Devices {
         self.terminal(kind).is_some()
     }
 
-    /// Write down where the terminal stands, and what it is going to be asked for.
+    /// Stores the terminal's state and the request that is about to be sent.
     pub(crate) async fn begin_asking(
         &mut self,
         books: &mut Books,
@@ -80,7 +80,7 @@ impl Devices {
         Said::NotKnown(last.into())
     }
 
-    /// The terminal's yes becomes a tender, or gives one back. Answers what it was asked for.
+    /// Stores the terminal's approval as a tender or a reversal. Returns what the request was for.
     pub(crate) async fn store_yes(&mut self, books: &mut Books, proof: Proof) -> Result<AskedFor, TillError> {
         books.step(SagaStep::TerminalAnswered);
         let Some(asked) = asked(books) else { return Err(refused(Refusal::NothingWaits)) };
@@ -93,14 +93,14 @@ impl Devices {
             }
         })?;
         if let Err(error) = books.commit(Changes::of(records)).await {
-            // The bank has moved the money; what it did is asked again when the till goes on.
+            // The bank has moved the money; the till asks for the outcome again when it resumes.
             return Err(self.wait_for_terminal(books, error.to_string().into()));
         }
         (self.trouble, self.terminal_since) = (None, None);
         Ok(asked.for_what)
     }
 
-    /// No money moved, and whoever asked is told why.
+    /// Stores that no money moved, and returns the reason as a refusal.
     pub(crate) async fn store_no(&mut self, books: &mut Books, reason: Reason) -> Result<TillReply, TillError> {
         books.record(&Input::TerminalRefused { reason: reason.to_string() }).await?;
         self.terminal_since = None;
@@ -112,13 +112,13 @@ impl Devices {
     }
 
     pub(crate) fn wait_for_terminal(&mut self, books: &Books, reason: Reason) -> TillError {
-        tracing::warn!(till = %books.settings.till, %reason, "the till waits for its payment terminal");
+        tracing::warn!(till = %books.settings.till, %reason, "waiting for the payment terminal");
         self.trouble_is(books, &reason);
         TillError::WaitingForTerminal { reason }
     }
 }
 
-/// What a terminal was asked for and has not answered.
+/// The pending terminal request.
 pub(crate) fn asked(books: &Books) -> Option<Asked> {
     books.receipt().and_then(Receipt::asked).cloned()
 }

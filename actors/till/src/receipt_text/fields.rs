@@ -1,4 +1,4 @@
-//! What the names of templates stand for. A field that has nothing to say is empty text.
+//! The fields of receipt templates. A field without a value is an empty string.
 
 use devices::printer::cp866;
 use domain::fiscal_code::FiscalCode;
@@ -9,14 +9,14 @@ use messages::v1::receipt::{Approved, ManualDiscount, Receipt, ReceiptLine, Rece
 use super::Paper;
 use super::words::{DAY, TIME, TRAINING, VOIDED, Words, masked};
 
-/// One receipt on one paper.
+/// One printout of a receipt.
 pub(super) struct Slip<'a> {
     pub(super) receipt: &'a Receipt,
     pub(super) paper: &'a Paper,
     pub(super) words: Words,
 }
 
-/// A list of a receipt, or all lines of it with those that were voided.
+/// A list that a template can repeat over. `AllLines` includes voided lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum List {
     Lines,
@@ -70,7 +70,7 @@ impl Slip<'_> {
         }
     }
 
-    /// The text by which the fiscal document is known. Training makes no documents.
+    /// The content of the fiscal document's QR code. There is none in training.
     pub(super) fn qr(&self) -> Option<String> {
         let fiscal = self.receipt.fiscal.as_ref().filter(|fiscal| !fiscal.sign.is_empty() && !self.paper.training)?;
         let code = FiscalCode {
@@ -93,7 +93,7 @@ impl Slip<'_> {
 }
 
 impl Field {
-    /// The commands between which and `@end` it can stand; none: anywhere.
+    /// The lists inside which the field may be used; empty if it may be used anywhere.
     pub(super) fn lists(&self) -> &'static [List] {
         match self {
             Field::Receipt(_) => &[],
@@ -124,12 +124,11 @@ pub(super) fn printable(text: &str) -> String {
     text.split('\u{A0}').map(cp866::shown).collect::<Vec<_>>().join("\u{A0}")
 }
 
-/// The word if it is so, or nothing to say.
 fn word_if(is_so: bool, word: &str) -> String {
     if is_so { word.to_owned() } else { String::new() }
 }
 
-/// Points as people count them: no decimals where there are none. Nothing for nothing.
+/// Formats points: whole numbers without decimals, zero as an empty string.
 fn points(slip: &Slip<'_>, read: fn(&ReceiptPoints) -> Money) -> String {
     let points = slip.receipt.points.as_deref().map(read).unwrap_or_default();
     slip.words.points_if_any(points)
@@ -139,7 +138,7 @@ fn proof(tender: &Tender, part: fn(&Proof) -> String) -> String {
     tender.proof.as_ref().map(part).unwrap_or_default()
 }
 
-/// Every field, as the document lists them.
+/// Every field, as listed in `deploy/RECEIPT-TEMPLATE.md`.
 pub(super) static FIELDS: &[(&str, Field)] = &[
     ("store", Field::Receipt(|s| s.receipt.store.to_string())),
     ("till", Field::Receipt(|s| s.receipt.till.to_string())),
@@ -172,7 +171,7 @@ pub(super) static FIELDS: &[(&str, Field)] = &[
             word_if(cost != s.receipt.total || !s.receipt.rounding.is_zero(), &s.words.figure(cost))
         }),
     ),
-    // Rounding is in the discounts of the lines; a template shows it by itself.
+    // Line discounts include rounding, which a template shows separately.
     ("discount", Field::Receipt(|s| s.words.money_if_any(s.receipt.discount + s.receipt.rounding))),
     ("rounding", Field::Receipt(|s| s.words.money_if_any(s.receipt.rounding))),
     ("total", Field::Receipt(|s| s.words.figure(s.receipt.total))),

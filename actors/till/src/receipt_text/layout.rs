@@ -1,4 +1,4 @@
-//! Text that is fitted into the columns of the paper. Texts are printable: a character is a column.
+//! Fits text to the width of the paper. Texts contain only printable characters, each one column wide.
 
 use devices::printer::{Align, PrintLine};
 
@@ -9,7 +9,7 @@ pub(super) struct Style {
     pub(super) double: bool,
 }
 
-/// Paper that is written on.
+/// The lines laid out so far.
 pub(super) struct Sheet {
     columns: usize,
     pub(super) lines: Vec<PrintLine>,
@@ -31,7 +31,7 @@ impl Sheet {
         }
     }
 
-    /// Text on the left, over rows, and text on the right, on the last of them.
+    /// Wraps `left` over several rows, and right-aligns `right` on the last of them.
     pub(super) fn columns(&mut self, left: &str, indent: usize, right: &str, style: Style) {
         let width = self.width(style);
         let right = words(right).collect::<Vec<_>>().join(" ");
@@ -46,7 +46,7 @@ impl Sheet {
             [row] => row.chars().count() <= room,
             _ => false,
         };
-        // In less than a third of the paper a name cannot be read.
+        // A name squeezed into less than a third of the width is unreadable.
         let mut rows = if !fits && room >= width / 3 { wrapped(left, indent, room) } else { all };
         if (fits || room >= width / 3) && taken <= width {
             let last = rows.pop().unwrap_or_default();

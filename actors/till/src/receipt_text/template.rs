@@ -1,15 +1,15 @@
-//! The language of receipt templates: one row, rule or command a line. `deploy/RECEIPT-TEMPLATE.md` says it to people.
+//! Parses receipt templates: one row, rule or command per line. The syntax is in `deploy/RECEIPT-TEMPLATE.md`.
 //!
-//! Whatever can be read can be printed: names and blocks are settled here, so writing cannot fail.
+//! Names and blocks are resolved here, so rendering a parsed template cannot fail.
 
 use super::fields::{FIELDS, Field, List, printable};
 use super::layout::Style;
 
-/// Lines of a template: the paper of one receipt has fewer, and each may be repeated for every line of a receipt.
+/// Most lines of a template: more than a receipt needs, and each may be repeated for every receipt line.
 const LINES_MAX: usize = 500;
-/// Blocks inside each other: more cannot be followed by eye.
+/// Deepest nesting of blocks; more would be unreadable.
 const DEPTH_MAX: usize = 8;
-/// From this many equal characters on, a line of them is a rule.
+/// A line of at least this many identical characters is a horizontal rule.
 const RULE_LETTERS_MIN: usize = 3;
 
 pub(super) enum Node {
@@ -46,24 +46,24 @@ pub struct TemplateError {
 pub enum Problem {
     #[error("\"{0}\" is not a field of a receipt: deploy/RECEIPT-TEMPLATE.md lists the fields")]
     NoField(String),
-    #[error("{{{field}}} can stand only between {lists} and @end")]
+    #[error("{{{field}}} can only be used between {lists} and @end")]
     OutsideList { field: &'static str, lists: String },
     #[error(
         "\"{0}\" is not a command: @lines, @all_lines, @discounts, @vat, @tenders, @approvals, @if, @else, @end, @qr or \
          @cut is expected"
     )]
     NoCommand(String),
-    #[error("{0} stands alone on its line")]
+    #[error("{0} must be alone on its line")]
     Surplus(String),
     #[error("@if needs the name of one field, such as \"@if customer\"")]
     IfWhat,
-    #[error("@end ends nothing: no block is open here")]
+    #[error("@end has no matching block")]
     EndsNothing,
-    #[error("@else can stand only once between @if and @end")]
+    #[error("@else can only be used once between @if and @end")]
     ElseOfNothing,
-    #[error("{0} is not ended: its @end is missing")]
+    #[error("{0} has no matching @end")]
     NotEnded(String),
-    #[error("{0} cannot stand inside another list")]
+    #[error("{0} cannot be used inside another list")]
     ListInList(String),
     #[error("this is block {} inside another: at most {DEPTH_MAX} are allowed", DEPTH_MAX + 1)]
     TooDeep,
@@ -71,7 +71,7 @@ pub enum Problem {
     TooLong,
     #[error("the template prints nothing")]
     Empty,
-    #[error("a {{ has no }} behind it: write \\{{ for the character itself")]
+    #[error("a {{ has no }} after it: write \\{{ for the character itself")]
     NotClosed,
     #[error("a }} has no {{ before it: write \\}} for the character itself")]
     NotOpened,
@@ -85,7 +85,7 @@ pub enum Problem {
     EscapesNothing,
 }
 
-/// A block that is not ended.
+/// A block whose `@end` has not been read yet.
 struct Block {
     line: usize,
     kind: BlockKind,
@@ -199,7 +199,7 @@ impl Reader {
         Ok(())
     }
 
-    /// The list that is repeated here.
+    /// The enclosing list, if any.
     fn list(&self) -> Option<List> {
         self.open.iter().find_map(|block| match block.kind {
             BlockKind::Each(_, list) => Some(list),

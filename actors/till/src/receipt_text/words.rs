@@ -5,7 +5,7 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 
-/// Digits that are left of the number of a card or a customer.
+/// How many digits of a card or customer number are shown.
 const DIGITS_SHOWN: usize = 4;
 /// Groups of digits stay on one line.
 const NO_BREAK: char = '\u{A0}';
@@ -24,12 +24,12 @@ pub(super) const NO_RECEIPT: Text = ["NOT A RECEIPT", "НЕ ЯВЛЯЕТСЯ Ч�
 /// Name of the line that sells points for change.
 pub(super) const CHANGE_IN_POINTS: Text = ["Change in points", "Сдача баллами", "Решта балами"];
 
-/// A language, by its place in each text.
+/// A language, as an index into each [`Text`].
 #[derive(Clone, Copy)]
 pub(super) struct Words(usize);
 
 impl Words {
-    /// English stands in for a language that is not spoken here.
+    /// Unknown languages fall back to English.
     pub(super) fn of(language: &str) -> Words {
         Words(match language {
             "ru" => 1,
@@ -61,7 +61,7 @@ impl Words {
         })
     }
 
-    /// Nothing for nothing.
+    /// Empty for zero.
     pub(super) fn money_if_any(self, money: Money) -> String {
         if money.is_zero() { String::new() } else { self.figure(money) }
     }
@@ -104,7 +104,7 @@ impl Words {
     }
 }
 
-/// A number of which only the end is shown, and never all of it.
+/// Hides all but the end of a number, and all of a short one.
 pub(super) fn masked(number: &str) -> String {
     let letters: Vec<char> = number.chars().filter(|letter| letter.is_alphanumeric()).collect();
     let shown = if letters.len() > DIGITS_SHOWN { &letters[letters.len() - DIGITS_SHOWN..] } else { &[] };

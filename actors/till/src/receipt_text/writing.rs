@@ -1,4 +1,4 @@
-//! A template and a receipt become lines to print.
+//! Renders a template and a receipt into lines to print.
 
 use devices::printer::PrintLine;
 
@@ -32,7 +32,7 @@ fn write_nodes(nodes: &[Node], slip: &Slip<'_>, item: Option<Item<'_>>, sheet: &
     }
 }
 
-/// A row of which a field is empty is left out.
+/// A row with an empty field is left out.
 fn write_row(row: &Row, slip: &Slip<'_>, item: Option<Item<'_>>, sheet: &mut Sheet) {
     let filled = |parts: &[Part]| {
         let mut text = String::new();

@@ -1,4 +1,4 @@
-//! Reading what a till keeps beside its journal: closed receipts, parked ones, sold units and what came back.
+//! Queries on the tables other than the journal: closed and parked receipts, sold marked units, returned lines.
 
 use chrono::{Days, NaiveDate, NaiveTime};
 use domain::ids::ReceiptId;
@@ -8,7 +8,7 @@ use sea_orm::{ConnectionTrait, DbErr, Value};
 
 use super::{body, signed, statement, unreadable};
 
-/// A receipt's business day is at most so many days after its clock.
+/// A receipt's business day is at most this many days ahead of its timestamp.
 const BUSINESS_DAY_AHEAD_MAX: u64 = 2;
 
 /// A receipt of this till that was closed.
@@ -69,8 +69,8 @@ pub(crate) async fn closed_after(
     connection.query_all_raw(statement(sql, values)).await?.iter().map(body).collect()
 }
 
-/// A receipt before all of this business day. A shift that began late, and the hour of the day, are no matter: some days
-/// are looked at in vain.
+/// The number of a receipt that precedes all those of this business day. It errs early by a few days, so that late
+/// shifts and the time of day do not matter.
 pub(crate) async fn last_before(connection: &impl ConnectionTrait, day: NaiveDate) -> Result<u64, DbErr> {
     let before = day - Days::new(BUSINESS_DAY_AHEAD_MAX);
     let sql = "SELECT COALESCE(MAX(sequence), 0) AS last FROM receipt WHERE at_ms < $1";
@@ -79,21 +79,21 @@ pub(crate) async fn last_before(connection: &impl ConnectionTrait, day: NaiveDat
     row.map_or(Ok(0), |row| u64::try_from(row.try_get::<i64>("", "last")?).map_err(unreadable))
 }
 
-/// How often a receipt was printed again.
+/// How many times a receipt was reprinted.
 pub(crate) async fn copies(connection: &impl ConnectionTrait, sequence: u64) -> Result<u32, DbErr> {
     let sql = "SELECT copies FROM receipt WHERE sequence = $1";
     let row = connection.query_one_raw(statement(sql, [signed(sequence)?.into()])).await?;
     row.map_or(Ok(0), |row| u32::try_from(row.try_get::<i64>("", "copies")?).map_err(unreadable))
 }
 
-/// Receipts that were put aside here and not taken up, oldest first, with their names.
+/// Receipts parked here and not yet recalled, oldest first, with their names.
 pub(crate) async fn parked(connection: &impl ConnectionTrait) -> Result<Vec<(String, v1::Receipt)>, DbErr> {
     let sql = "SELECT name, body FROM put_aside WHERE taken = 0 ORDER BY at_ms";
     let rows = connection.query_all_raw(statement(sql, [])).await?;
     rows.iter().map(|row| Ok((row.try_get("", "name")?, body(row)?))).collect()
 }
 
-/// Was this parked receipt taken up at this till?
+/// Whether this parked receipt was recalled at this till.
 pub(crate) async fn taken_up(connection: &impl ConnectionTrait, uid: ReceiptId) -> Result<bool, DbErr> {
     let sql = "SELECT 1 FROM put_aside WHERE uid = $1 AND taken = 1";
     Ok(connection.query_one_raw(statement(sql, [uid.to_string().into()])).await?.is_some())
@@ -106,7 +106,7 @@ pub(crate) async fn mark_sold(connection: &impl ConnectionTrait, identity: &str)
     row.map(|row| row.try_get("", "receipt")).transpose()
 }
 
-/// What came back of a receipt at this till: line, quantity, and the receipt by which it came.
+/// What this till has taken back from a sale: line, quantity and return receipt.
 pub(crate) async fn returned(connection: &impl ConnectionTrait, of: ReceiptId) -> Result<Vec<v1::ReturnedLine>, DbErr> {
     let sql = "SELECT line, by_uid, quantity FROM returned WHERE of_uid = $1";
     let rows = connection.query_all_raw(statement(sql, [of.to_string().into()])).await?;

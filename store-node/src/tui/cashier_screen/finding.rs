@@ -1,5 +1,5 @@
-//! Searching beside the keys: one query at a time, and after it the newest text only. Typing never waits for it, and a
-//! query of a million goods cannot pile up behind another.
+//! Background search: one query at a time, then only the newest text. Typing never waits for it, and queries over a
+//! million goods cannot pile up.
 
 use std::future::pending;
 
@@ -30,7 +30,7 @@ impl Finding {
         }
     }
 
-    /// The next result; never ready while nothing is looked for. May be dropped and called again.
+    /// The next result; never ready while no search is running. Cancel-safe.
     pub(super) async fn found(&mut self) -> (String, Vec<Item>) {
         let Some(running) = &mut self.running else { return pending().await };
         let found = running.await;

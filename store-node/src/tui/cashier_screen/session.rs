@@ -1,4 +1,4 @@
-//! One life of the screen, from taking the terminal to giving it back.
+//! One run of the screen, from opening the terminal to restoring it.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -27,7 +27,7 @@ use crate::tui::shop::Shop;
 use crate::tui::texts::Texts;
 use crate::tui::wedge::Wedge;
 
-/// Keys and scans that wait while a command is on its way: half a minute of the fastest scanning.
+/// Most keys and scans queued while a command is in flight: half a minute of the fastest scanning.
 const INPUTS_MAX: usize = 256;
 
 /// 60 frames a second are all that a terminal shows.
@@ -36,16 +36,16 @@ const FRAME_PERIOD: Duration = Duration::from_millis(16);
 /// Most answers come within this; a frame before them would only delay the frame that matters.
 const ANSWER_SOON: Duration = Duration::from_millis(12);
 
-/// An answer and the view after it take different ways; the view is milliseconds behind unless its sender is gone.
+/// An answer and the view that follows it arrive separately; the view is milliseconds behind unless its sender is gone.
 const VIEW_WITHIN: Duration = Duration::from_millis(50);
 
-/// Nobody reads a question and answers it within this time; a finger that does meant something else.
+/// Nobody reads and answers a prompt this fast: a key pressed sooner was meant for something else.
 const READ_MIN: Duration = Duration::from_millis(300);
 
-/// A till shows itself within moments of its start; one that has not by then cannot.
+/// A till publishes a view within moments of starting; after this long we assume that it cannot start.
 const SILENT_MAX: Duration = Duration::from_secs(5);
 
-/// Clock, ages and the shop's settings.
+/// How often the clock, elapsed times and the shop's settings are refreshed.
 const CLOCK_PERIOD: Duration = Duration::from_secs(1);
 
 type Answer = Result<Result<TillReply, TillError>, SendError>;
@@ -53,7 +53,7 @@ type Answer = Result<Result<TillReply, TillError>, SendError>;
 struct OnItsWay {
     command: TillCommand,
     since: Instant,
-    /// Ready when the view after it is here.
+    /// Ready once the view that follows the answer has arrived.
     answer: LocalBoxFuture<'static, Answer>,
     scanned: bool,
     /// The till has answered; only its view is awaited.
@@ -74,11 +74,11 @@ pub(super) struct Session {
     finding: Finding,
     stale: bool,
     drawn_at: Option<Instant>,
-    /// When the scan was sent whose line the next frame shows first.
+    /// When the oldest scan whose line is not drawn yet was sent.
     scan_shown_next: Option<Instant>,
     views_ended: bool,
     began: Instant,
-    /// When the till asked something last.
+    /// When the till last prompted.
     asked_at: Option<Instant>,
 }
 
@@ -145,7 +145,7 @@ impl Session {
                 changed = self.wires.views.changed(), if !self.views_ended => {
                     self.views_ended = changed.is_err();
                     self.stale = true;
-                    // A terminal that has answered is at work no longer: such a view is from before the answer.
+                    // Once the till has answered, a view with a busy terminal is out of date.
                     if self.on_its_way.as_ref().is_some_and(|sent| !sent.heard.get()) {
                         self.sift()?;
                     }
@@ -175,14 +175,14 @@ impl Session {
         self.wires.views.borrow_and_update().clone()
     }
 
-    /// A till that says why it cannot start, or one that has never shown anything.
+    /// Shows a failure if the till reports that it cannot start, or has never published a view.
     fn look_at_till(&mut self) {
         let said = self.wires.options.trouble.as_ref().and_then(|trouble| trouble.borrow().clone());
         let silent = self.view().version == 0 && self.began.elapsed() > SILENT_MAX;
         self.screen.set_trouble(said.or_else(|| silent.then(|| "no_answer".to_owned())));
     }
 
-    /// A wish that came before the terminal listened was not heard.
+    /// Repeats a cancel request, which is lost if it comes before the terminal listens.
     fn ring_again(&mut self) {
         let view = self.view();
         if self.screen.cancelling && self.screen.stage(&view) == (Stage::Terminal { lost: false }) {
@@ -220,7 +220,7 @@ impl Session {
         Ok(())
     }
 
-    /// A key that comes before anybody can have read the question is no answer to it.
+    /// Drops keys that were pressed before anybody could have read the prompt.
     fn queue(&mut self, mut heard: VecDeque<Input>, at: Instant) -> io::Result<()> {
         let unread = self.asked_at.is_some_and(|asked| at < asked + READ_MIN) && self.screen.asks_yes_or_no();
         if unread && heard.iter().any(|input| matches!(input, Input::Key(_))) {
@@ -231,8 +231,9 @@ impl Session {
         self.sift()
     }
 
-    /// While a terminal is at work for our command, Esc goes past the queue and other keys mean nothing: what an impatient
-    /// finger presses now must not pay when the terminal has said no. Scans wait, to be refused or sold by what it says.
+    /// While a terminal is busy with our command, Esc skips the queue and other keys are dropped: an impatient key
+    /// press must not start a payment after a decline. Scans stay queued, to be sold or refused depending on the
+    /// result.
     fn sift(&mut self) -> io::Result<()> {
         let view = self.view();
         let at_work = self.on_its_way.is_some() && self.screen.stage(&view) == (Stage::Terminal { lost: false });
@@ -252,7 +253,7 @@ impl Session {
         Ok(())
     }
 
-    /// One input. True if it was the last.
+    /// Handles one input. Returns true if the cashier leaves.
     fn take(&mut self, input: Input) -> io::Result<bool> {
         let view = self.view();
         let scanned = matches!(input, Input::Scan(_));
@@ -281,7 +282,7 @@ impl Session {
             Err(error) => Err(Failure::Send(error)),
         };
         if matches!(answer, Err(Failure::Till(TillError::Asks(_)))) {
-            // Keys pressed before the question was there are no answers to it; scans are refused one by one.
+            // Keys pressed before the prompt appeared do not answer it; scans are refused one by one.
             self.inputs.retain(|input| matches!(input, Input::Scan(_)));
             self.asked_at = Some(Instant::now());
         }
@@ -328,7 +329,7 @@ impl Session {
     }
 }
 
-/// The till's answer. What comes next is judged by the view after it, so that view is awaited.
+/// Waits for the till's answer and for the view that follows it, which the next input needs.
 async fn answer(mut wires: Wires, command: TillCommand, version: u64, heard: Rc<Cell<bool>>) -> Answer {
     let answer = wires.till.ask_within(COMMAND_DEADLINE, command).await;
     if answer.is_ok() {

@@ -1,4 +1,4 @@
-//! A box over the receipt. The total stays in sight under all but the longest.
+//! A dialog over the receipt. Only the tallest ones cover the total.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -9,13 +9,13 @@ use ratatui::widgets::{Block, Clear, Widget};
 use super::{QUIET, STRONG, cut, put_right, width};
 use crate::tui::model::{Dialog, DialogRow};
 
-/// Columns of a key and its text in the help; its words have the rest.
+/// Widths of a key and its text in the help; the command words get the rest.
 const KEY: u16 = 7;
 const WORD: u16 = 16;
 /// Columns of field labels.
 const LABEL: u16 = 30;
 
-/// Draw it; where its cursor is, if a field is being typed.
+/// Returns the cursor position if a field is being edited.
 pub(super) fn draw(dialog: &Dialog, over: Rect, buffer: &mut Buffer) -> Option<Position> {
     let rows: Vec<DialogRow> = wrapped(dialog);
     let outside = dialog.width.min(over.width.saturating_sub(4)) + 4;
@@ -42,7 +42,7 @@ pub(super) fn draw(dialog: &Dialog, over: Rect, buffer: &mut Buffer) -> Option<P
     cursor
 }
 
-/// The first row that is seen: the chosen one must be.
+/// The first visible row, scrolled so that the selected row is visible.
 fn first_row(dialog: &Dialog, rows: &[DialogRow], fits: usize) -> usize {
     let end = rows.len().saturating_sub(fits);
     let is_chosen = |row: &DialogRow| matches!(row, DialogRow::Choice { chosen: true, .. });
@@ -80,7 +80,7 @@ fn key_width(row: &DialogRow) -> u16 {
     }
 }
 
-/// `keys`: columns of the keys of the whole box.
+/// `keys` is the width of the dialog's key column.
 fn draw_row(row: &DialogRow, keys: u16, area: Rect, buffer: &mut Buffer) -> Option<Position> {
     match row {
         DialogRow::Blank => {}

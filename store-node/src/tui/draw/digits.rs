@@ -1,17 +1,17 @@
-//! Digits of 3 by 5 points, drawn as whole cells or as half ones.
+//! Digits of 3 by 5 pixels, drawn with full or half blocks.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-/// Points of a glyph, row by row.
+/// Pixels of a glyph, row by row.
 type Glyph = [&'static str; 5];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Size {
-    /// A point is half a cell high: 3 rows.
+    /// A pixel is half a cell high: 3 rows.
     Half,
-    /// A point is two cells wide: 5 rows.
+    /// A pixel is two cells wide: 5 rows.
     Full,
 }
 
@@ -50,7 +50,7 @@ pub(super) fn columns(text: &str, size: Size) -> u16 {
     text.chars().map(of).sum::<u16>().saturating_sub(1)
 }
 
-/// Draw `text` with its right edge at the right edge of `area`, and its foot at the foot.
+/// Draws `text` in the bottom right corner of `area`.
 pub(super) fn draw_right(text: &str, size: Size, area: Rect, style: Style, buffer: &mut Buffer) {
     let mut x = area.right().saturating_sub(columns(text, size));
     for rows in text.chars().filter_map(glyph) {

@@ -1,4 +1,4 @@
-//! The last line and the total, in big digits at the edge of the amounts.
+//! The last line and the total, in big digits aligned with the amounts column.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

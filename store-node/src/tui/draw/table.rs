@@ -29,7 +29,7 @@ pub(super) fn draw(table: &Table, area: Rect, buffer: &mut Buffer) {
     more(from, table.rows.len().saturating_sub(from + fits), area, buffer);
 }
 
-/// The first row shown, so that the row in sight is seen and the last page is full.
+/// The first visible row, chosen so that `in_sight` is visible and the last page is full.
 fn first_row(table: &Table, fits: usize) -> usize {
     let end = table.rows.len().saturating_sub(fits);
     if table.in_sight >= end { end } else { table.in_sight.saturating_sub(fits / 2) }
@@ -53,7 +53,7 @@ fn row(row: &Row, area: Rect, style: Style, buffer: &mut Buffer) {
     put_right(&row.amount, amount, 0, style, buffer);
 }
 
-/// How many lines are out of sight, in place of the head of the numbers and on the rule below.
+/// Shows how many lines are hidden: above in the header of the number column, below on the rule.
 fn more(above: usize, below: usize, area: Rect, buffer: &mut Buffer) {
     if above > 0 {
         buffer.set_string(area.x, area.y, format!("{:<4}", format!("▴{above}")), STRONG);

@@ -1,4 +1,4 @@
-//! Boxes over the receipt: which one is open, and those of forms, menus and the screen's own questions.
+//! Picks the open dialog, and builds those for forms, menus and confirmations.
 
 mod asking;
 mod help;
@@ -16,7 +16,7 @@ use crate::tui::actions;
 use crate::tui::screen::{FieldKind, Form, FormKind, Menu, Page, Question, Screen, Stage, rows};
 use crate::tui::texts::Texts;
 
-/// Widths of the boxes, in columns inside: the longest words of forms and reports fit.
+/// Inner widths of dialogs: the longest labels of forms and reports fit.
 const NARROW: u16 = 46;
 const WIDE: u16 = 72;
 
@@ -50,7 +50,7 @@ pub(super) fn dialog(
     }
 }
 
-/// A box without anything to choose or type.
+/// A wide dialog in the warning colour.
 fn said(title: String, rows: Vec<DialogRow>, foot: String) -> Dialog {
     Dialog { warning: true, ..Dialog::new(title, rows, foot, WIDE) }
 }

@@ -39,7 +39,7 @@ pub(super) fn figures(
     }
     match stage {
         Stage::SignOn => (Figure::default(), None, Figure::default()),
-        // Money that goes back is given exactly.
+        // Refunds are exact: there is no change.
         Stage::Payment { .. } if view.kind == ReceiptKind::Return => {
             (Figure::default(), Some(Figure::default()), to_pay(view, texts))
         }
@@ -107,7 +107,7 @@ fn to_pay(view: &TillView, texts: &Texts) -> Figure {
     }
 }
 
-/// What was taken and is being typed, and what would go back.
+/// The tenders so far with the amount being typed, and the resulting change.
 fn paying(screen: &Screen, view: &TillView, texts: &Texts) -> (Figure, Figure) {
     let typed = screen.entry.amount().filter(|_| !screen.entry.is_empty());
     let mut taken = view.tenders.iter().map(|taken| pair(texts, &tender_key(taken.tender), taken.amount));
@@ -131,7 +131,7 @@ pub(super) fn tender_key(tender: TenderKind) -> String {
     format!("tender-{}", tender.name().replace('_', "-"))
 }
 
-/// Who the customer is, and the points there are. None: the store has not said.
+/// The customer's name and points. `None` if the store has not answered.
 fn known(account: &CustomerAccount, texts: &Texts) -> Option<String> {
     match account.known.as_ref()? {
         Identified::Customer(customer) => {
@@ -158,7 +158,7 @@ fn points(receipt: &Receipt, texts: &Texts) -> String {
     })
 }
 
-/// A card or a phone as it may be seen over a shoulder: its last digits.
+/// Only the last digits of a card or phone number, since others can see the screen.
 pub(super) fn masked(number: &str) -> String {
     const SEEN: usize = 4;
     let hidden = number.chars().count().saturating_sub(SEEN);

@@ -12,7 +12,7 @@ use crate::tui::actions;
 use crate::tui::screen::{Notice, Page, Screen, Stage};
 use crate::tui::texts::Texts;
 
-/// A command that takes longer than this is said to be on its way.
+/// A command that takes longer than this shows the busy indicator.
 const BUSY_SHOWN_AFTER: Duration = Duration::from_millis(700);
 
 pub(super) fn place(view: &TillView, texts: &Texts) -> String {
@@ -126,7 +126,7 @@ pub(super) fn lights(view: &TillView, texts: &Texts, now: DateTime<FixedOffset>)
         works: light.works,
         detail: if light.works { String::new() } else { why_dark(light, texts, now) },
     };
-    // While a terminal owes an answer, what stands in the way is the terminal.
+    // While the till waits for a terminal, this light stands for the terminal.
     let device = if view.mode == TillMode::WaitingForTerminal { "light-terminal" } else { "light-fiscal" };
     vec![light(device, &view.fiscal), light("light-server", &view.server)]
 }
@@ -137,7 +137,7 @@ fn why_dark(light: &Light, texts: &Texts, now: DateTime<FixedOffset>) -> String 
     reason.into_iter().chain(age).collect::<Vec<_>>().join(", ")
 }
 
-/// What waits on this till's disk, and how full it is when that matters.
+/// The number of unsent documents, and the disk usage once it is high.
 pub(super) fn kept(view: &TillView, texts: &Texts, now: DateTime<FixedOffset>) -> String {
     let unsent = unsent(view, texts, now);
     match view.disk_percent {
@@ -175,7 +175,7 @@ pub(super) fn keys(screen: &Screen, view: &TillView, stage: Stage, texts: &Texts
     }
 }
 
-/// Goods on keys beside the receipt, while they can be sold.
+/// The quick keys beside the receipt, while they can be used.
 pub(super) fn quick(screen: &Screen, stage: Stage) -> Vec<(String, String)> {
     if !matches!(stage, Stage::Sale | Stage::QuickKeys) {
         return Vec::new();

@@ -8,7 +8,7 @@ use runtime::reference::SendError;
 use super::{Action, Back, Choices, Failure, FieldKind, Form, FormKind, List, Notice, Page, Refusal, Report, Screen};
 
 impl Screen {
-    /// The answer to the command that was on its way, with the view that holds after it.
+    /// Handles the answer to the command in flight, with the view that follows it.
     pub fn answered(
         &mut self,
         view: &TillView,
@@ -18,7 +18,7 @@ impl Screen {
         self.sent = false;
         let answers =
             matches!(command, TillCommand::Answer(_) | TillCommand::Approve { .. } | TillCommand::Weigh { .. });
-        // The answer to a question lets the command go on that was asked about.
+        // Answering a prompt resumes the command that caused it.
         let command = match &self.asked_for {
             Some(before) if answers => before.clone(),
             _ => command.clone(),
@@ -34,7 +34,7 @@ impl Screen {
                 None
             }
             Err(Failure::Till(TillError::Asks(ask))) => {
-                // The same question once more: what was answered before is not the answer.
+                // Prompted again: clear the previous answer.
                 if let Some(form) = self.asking.as_mut().and_then(|asking| asking.form.as_mut()) {
                     form.again();
                 }
@@ -62,7 +62,7 @@ impl Screen {
             TillCommand::Pay { .. } | TillCommand::Burn { .. } | TillCommand::GiveBack if reply.receipt.is_none() => {
                 self.page = Page::Payment;
                 let given_back = matches!(command, TillCommand::GiveBack).then_some(Notice::Plain("done-given-back"));
-                // By the word of the store alone if the head office was not asked.
+                // Offline, the store approved it on its own.
                 let text = |online| if online { "done-taken" } else { "done-taken-here" };
                 let taken = reply.taken.map(|taken| Notice::Amount(text(taken.online), taken.amount));
                 self.notice = taken.or(given_back);
@@ -179,7 +179,7 @@ impl Screen {
         self.by_hand = false;
         self.type_again(command);
         if matches!(command, TillCommand::SettleConflict { .. }) {
-            // What the supervisor said may have ended the wait, also with a no.
+            // The supervisor's decision may have ended the wait even though the command failed.
             self.page = Page::Base;
         }
         let subject = match command {
@@ -199,7 +199,7 @@ impl Screen {
             Failure::Till(TillError::Waiting { reason } | TillError::WaitingForTerminal { reason }) => {
                 self.waiting_reason = Some(reason);
                 if matches!(view.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal) {
-                    // The box says it.
+                    // The waiting dialog shows the reason.
                     self.page = Page::Base;
                     return Some(Action::Bell);
                 }
@@ -213,7 +213,7 @@ impl Screen {
         if let TillCommand::FindSale { text } = command
             && matches!(code.as_str(), "sale_unreachable" | "store_unreachable")
         {
-            // The paper in the customer's hand says enough; what it said already is not typed again.
+            // The fiscal code on the customer's receipt is enough; fill it in if it was already entered.
             let known = if text.contains("fn=") { text.as_str() } else { "" };
             self.page = Page::Form(Form::filled(FormKind::ReturnByFiscalCode, known));
         }
@@ -221,7 +221,7 @@ impl Screen {
         Some(Action::Bell)
     }
 
-    /// What was refused is typed again, and no more than that.
+    /// Clears only the fields that must be typed again after a refusal.
     fn type_again(&mut self, command: &TillCommand) {
         if matches!(command, TillCommand::SignOn { .. } | TillCommand::OpenShift { .. }) {
             self.sign_on.again_from(FieldKind::Pin);

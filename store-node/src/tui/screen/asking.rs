@@ -1,4 +1,4 @@
-//! What the till must be told before it does what was asked: an age, a code, a price, a weight, a supervisor's word.
+//! Answering the till's prompts: an age, a code, a price, a weight, a supervisor's approval.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use domain::quantity::Quantity;
@@ -12,7 +12,7 @@ use crate::tui::entry::{self, Keyed};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Asking {
     pub ask: Ask,
-    /// None where yes or no is all there is to say.
+    /// `None` for a yes-or-no question.
     pub form: Option<Form>,
     /// The next scan is a supervisor's card.
     pub by_card: bool,
@@ -34,7 +34,7 @@ impl Asking {
 }
 
 impl Screen {
-    /// What is asked now: by the view, or by an answer that is newer than the view.
+    /// Takes the current prompt from the view, or from an answer that is newer than the view.
     pub(super) fn follow_asks(&mut self, view: &TillView) {
         if self.said.as_ref().is_some_and(|(_, version)| view.version > *version) {
             self.said = None;
@@ -50,7 +50,6 @@ impl Screen {
         }
     }
 
-    /// One key says yes here.
     pub(in crate::tui) fn asks_yes_or_no(&self) -> bool {
         self.asking.as_ref().is_some_and(|asking| asking.form.is_none())
     }
@@ -84,13 +83,13 @@ impl Screen {
         }
     }
 
-    /// Only what a scan was asked for is taken from a scanner.
+    /// A scan is accepted only where the prompt expects one.
     pub(super) fn scan_on_asking(&mut self, data: String) -> Option<Action> {
         match &mut self.asking {
             Some(Asking { ask: Ask::Mark { .. }, .. }) => self.send_scanned(TillCommand::Answer(Answer::Mark(data))),
             Some(Asking { ask: Ask::Gift { .. }, .. }) => self.send_scanned(TillCommand::Answer(Answer::Gift(data))),
             Some(Asking { ask: Ask::Approval { .. }, form: Some(form), by_card }) if *by_card => {
-                // Who shows the card needs no PIN.
+                // A card needs no PIN.
                 *by_card = false;
                 form.fill(FieldKind::Operator, &data);
                 form.go_to(FieldKind::Reason);
@@ -100,7 +99,7 @@ impl Screen {
         }
     }
 
-    /// Take from the scale what the till asks the weight of; what is typed is the tare.
+    /// Answers a weight prompt from the scale; a typed quantity is the tare.
     fn weigh_what_is_asked(&mut self, view: &TillView) -> Option<Action> {
         let typed = self.asking.as_ref()?.form.as_ref()?.text(FieldKind::Quantity);
         let tare: Option<Quantity> = entry::quantity(&typed);

@@ -1,4 +1,4 @@
-//! Goods that come back by their receipt: which lines, how much of each, and how the money goes back.
+//! A return with a receipt: choosing the lines, their quantities and the refund tender.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use domain::quantity::Quantity;
@@ -14,12 +14,12 @@ use crate::tui::{actions, keys};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Back {
     pub found: FoundReceipt,
-    /// Lines of which something is left, with how much of each comes back.
+    /// The lines that can still be returned, with the chosen quantities.
     pub lines: Vec<BackLine>,
     pub at: usize,
     /// The quantity that is being typed for the line.
     pub entry: Entry,
-    /// The lines are chosen; how does the money go back?
+    /// The lines are chosen; the refund tender is next.
     pub paying: bool,
 }
 

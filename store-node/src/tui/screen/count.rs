@@ -1,4 +1,4 @@
-//! Counting the drawer: the sum alone, or banknotes and coins one worth after another.
+//! Counting the drawer: as a total, or by denomination.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use domain::money::Money;
@@ -27,7 +27,7 @@ impl Count {
         Count { closing, sum: Entry::default(), pieces, at: 0 }
     }
 
-    /// What is counted so far; none if something typed is no number.
+    /// The count so far; `None` if an entry is not a number.
     pub fn counted(&self) -> Option<Counted> {
         let typed: Vec<_> = self.pieces.iter().filter(|(_, count)| !count.is_empty()).collect();
         if typed.is_empty() {
@@ -67,7 +67,7 @@ impl Screen {
             KeyCode::Esc if at > 0 => count.at = 0,
             KeyCode::Esc => self.page = Page::Base,
             KeyCode::Backspace => field.erase(),
-            // From the pieces to the sum, which is to be looked at before it is sent.
+            // Go to the total, so that the cashier checks it before it is sent.
             KeyCode::Char('+') | KeyCode::F(12) if at > 0 => count.at = 0,
             KeyCode::Enter if at > 0 => count.at = if at < rows { at + 1 } else { 0 },
             KeyCode::Enter => return self.send_count(),

@@ -36,7 +36,7 @@ pub enum FormKind {
     Gift {
         amount: Money,
     },
-    /// Points off the lines.
+    /// Points to redeem.
     Burn,
     /// What a supervisor saw: made, or not made.
     Settle {
@@ -88,8 +88,8 @@ impl Default for Form {
 }
 
 impl FormKind {
-    /// Keys of the title and of what is said above the fields, and the fields with the keys of their labels. A question of
-    /// the till's has a title of its own.
+    /// The text keys of the title and the introduction, and the fields with the keys of their labels. The till's
+    /// prompts have their own titles.
     pub(in crate::tui) fn parts(self) -> (&'static str, Option<&'static str>, &'static [(FieldKind, &'static str)]) {
         use FieldKind::{Amount, Code, Operator, Percent, Pin, Quantity, Reason};
         const REASON: (FieldKind, &str) = (Reason, "field-reason");
@@ -156,7 +156,7 @@ impl Form {
         form
     }
 
-    /// Back to the field of that kind, and empty from there on: what was refused is typed again.
+    /// Moves back to the field of this kind and clears it and all later fields.
     pub fn again_from(&mut self, kind: FieldKind) {
         if let Some(at) = self.fields.iter().position(|field| field.kind == kind) {
             self.at = at;
@@ -164,7 +164,7 @@ impl Form {
         }
     }
 
-    /// Everything is typed again.
+    /// Clears the whole form.
     pub fn again(&mut self) {
         self.at = 0;
         self.fields.iter_mut().for_each(|field| field.value.clear());
@@ -236,7 +236,7 @@ pub(super) enum Step {
     Stay,
     Bell,
     Away,
-    /// What was typed is not what the field is for.
+    /// The input is not valid for the field.
     Bad(&'static str),
     Done(Option<TillCommand>),
 }
@@ -252,7 +252,7 @@ impl Form {
             KeyCode::Backspace => field.value.erase(),
             KeyCode::Up => self.at = self.at.saturating_sub(1),
             KeyCode::Down | KeyCode::Tab => self.at = (self.at + 1).min(last),
-            // An empty field is left by Enter only where empty says something: a PIN that is not asked for, a reason.
+            // Only a PIN (not always required) and a reason may be left empty.
             KeyCode::Enter if field.value.is_empty() && !matches!(field.kind, FieldKind::Pin | FieldKind::Reason) => {
                 return Step::Bell;
             }
@@ -320,7 +320,7 @@ impl Screen {
     }
 
     pub(super) fn key_on_sign_on(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
-        // Training begins and ends without a shift, and so may reading.
+        // The menu must work without a shift, for training and for reading receipts.
         if key.code == KeyCode::F(9) && view.mode != TillMode::Locked {
             return self.open_menu();
         }

@@ -8,7 +8,7 @@ use messages::v1::view::TillView;
 
 use super::{Action, Page, Report, Screen};
 
-/// Rows that PgUp and PgDn go by.
+/// How many rows PgUp and PgDn move.
 const PAGE_ROWS: usize = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl List {
     }
 }
 
-/// Where an arrow leads in a list of `count` rows.
+/// The selected row after a navigation key, in a list of `count` rows.
 pub(super) fn moved(at: usize, count: usize, code: KeyCode) -> Option<usize> {
     let last = count.saturating_sub(1);
     Some(match code {

@@ -1,4 +1,4 @@
-//! The menus and the screen's own questions. Nothing that cannot be undone is on a bare key.
+//! Menus and confirmations. No irreversible action takes only one key press.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use messages::v1::document::CashKind;
@@ -41,7 +41,7 @@ pub struct MenuRow {
 }
 
 impl MenuRow {
-    /// The action of the list that the row stands for, if it does.
+    /// The row's entry in the list of actions, if it has one.
     pub fn act(&self) -> Option<Act> {
         match self.pick {
             Pick::Act(act) => Some(act),
@@ -83,7 +83,8 @@ const SETTLE: [MenuRow; 2] = [
     row('2', "menu-settle-not-made", Pick::Form(FormKind::Settle { made: false })),
 ];
 
-/// The rows of a menu in the order of their digits; the cashier's are the actions that have one. Digits stay the same for life: fingers know them.
+/// The rows of a menu in digit order; the cashier's menu lists the actions that have a digit. Never change a digit:
+/// cashiers know them by heart.
 pub fn rows(menu: Menu) -> Vec<MenuRow> {
     let rows: &[MenuRow] = match menu {
         Menu::Cashier => {
@@ -166,7 +167,7 @@ impl Screen {
         }
     }
 
-    /// The number that was typed before F5 is the discount already; only its reason is missing.
+    /// A number typed before F5 is the percentage, so the form opens at the reason.
     pub(super) fn discount_form(&mut self, line: Option<u32>, percent: &str) -> Option<Action> {
         let mut form = Form::filled(FormKind::Discount { line, percent: true }, percent);
         if crate::tui::entry::hundredths(percent).is_none() {

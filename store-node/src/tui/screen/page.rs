@@ -1,4 +1,4 @@
-//! What may lie over the sale: pages, the screen's own questions, figures to be read, and what went well.
+//! What can be shown over the sale: pages, confirmations, reports and notices.
 
 use domain::money::Money;
 use messages::v1::document::ShiftTotals;
@@ -7,7 +7,7 @@ use messages::v1::till::ItemShown;
 
 use super::{Back, Count, Form, List, Menu, Search};
 
-/// Something went well; gone with the next key. The first part is the key of its text.
+/// A success message, cleared by the next key. The first field is the key of its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Notice {
     Plain(&'static str),
@@ -22,14 +22,14 @@ pub enum Question {
         line: u32,
     },
     Cancel,
-    /// Give up a receipt that is paid and not fiscalised.
+    /// Cancel a receipt that is paid but not fiscalised.
     GiveUp,
     /// Close a shift that is too old, without a count.
     CloseExpired,
     Leave,
 }
 
-/// Figures to be read and put away.
+/// A read-only dialog.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Report {
     X(Box<ShiftTotals>),
@@ -44,13 +44,13 @@ pub enum Report {
     },
     Item(Box<ItemShown>),
     Receipt(Box<Receipt>),
-    /// What else the till said about what it did.
+    /// The notes in the till's reply.
     Notes(Vec<String>),
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(in crate::tui) enum Page {
-    /// What the till's mode calls for.
+    /// The default page for the till's mode.
     #[default]
     Base,
     Payment,

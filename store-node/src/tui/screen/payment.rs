@@ -22,7 +22,7 @@ impl Screen {
             None => {}
         }
         match key.code {
-            // Alone it would be too easy to press unawares.
+            // Enter alone is too easy to press by accident.
             KeyCode::Enter if self.entry.is_empty() => None,
             KeyCode::Enter => self.entered_on_payment(view, begun),
             KeyCode::Backspace => {
@@ -47,7 +47,7 @@ impl Screen {
         }
     }
 
-    /// Points off the lines: so many, or a box that proposes as many as may be.
+    /// Redeems the typed number of points, or opens a form that suggests the maximum.
     pub(super) fn burn(&mut self, view: &TillView, typed: &str) -> Option<Action> {
         self.entry.clear();
         let Some(account) = &view.account else { return self.refuse("no_customer", None) };
@@ -79,7 +79,7 @@ impl Screen {
             Some(amount) if tender == TenderKind::Gift && view.kind == ReceiptKind::Sale && amount.is_positive() => {
                 self.open_form(FormKind::Gift { amount })
             }
-            // A receipt of nothing is closed by a tender of nothing.
+            // A zero total is closed with a zero tender.
             Some(amount) if amount.is_positive() || view.due == Money::ZERO => {
                 self.send_by_hand(TillCommand::Pay { tender, amount, number: None })
             }

@@ -11,12 +11,12 @@ use crate::tui::actions::{Act, On};
 use crate::tui::entry::Keyed;
 use crate::tui::shop::Spoken;
 
-/// "999999.999" is more than anybody sends with a scan.
+/// Longest quantity before the `*` in a scan: "999999.999".
 const QUANTITY_CHARS_MAX: usize = 10;
 
 impl Screen {
     pub(super) fn key_on_sale(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
-        // A minus inside a code is a minus.
+        // Inside a code, a minus is a character and not the void key.
         let in_code = key.code == KeyCode::Char('-') && !self.entry.is_empty();
         if let Some(act) = self.shop.act_of(&key, On::Sale).filter(|_| !in_code) {
             return self.act(view, act, None);
@@ -51,7 +51,7 @@ impl Screen {
         self.send_scanned(command)
     }
 
-    /// Do what a key, a word or a menu stands for. A word has what was typed with it; for a key that is the input line.
+    /// Performs an action. A command word brings its own argument; for a key the argument is the input line.
     pub(super) fn act(&mut self, view: &TillView, act: Act, spoken: Option<Spoken>) -> Option<Action> {
         let by_key = spoken.is_none();
         let word = spoken.as_ref().map(|spoken| spoken.word.clone()).unwrap_or_default();
@@ -129,7 +129,7 @@ impl Screen {
         }
     }
 
-    /// Enter with nothing typed is a scanner's second one, and does nothing.
+    /// Enter on an empty line is ignored: some scanners send it twice.
     fn entered(&mut self, view: &TillView) -> Option<Action> {
         if self.entry.is_empty() {
             return None;
@@ -183,7 +183,7 @@ impl Screen {
         }
     }
 
-    /// The selected line; without one the last that counts.
+    /// The selected line, or else the last one that is not voided.
     pub(super) fn chosen<'view>(&self, view: &'view TillView) -> Option<&'view ReceiptLine> {
         let by_number = |number: u32| view.lines.iter().find(|line| line.line == number);
         let last = || {
@@ -207,7 +207,7 @@ impl Screen {
     }
 }
 
-/// `.5`: the goods on the fifth key, counted here from 0.
+/// The index, from 0, of the quick key that is typed as `.5` for the fifth.
 fn quick(typed: &str) -> Option<usize> {
     let digits = typed.strip_prefix(['.', ','])?;
     let all_digits = (1..=2).contains(&digits.len()) && digits.chars().all(|c| c.is_ascii_digit());

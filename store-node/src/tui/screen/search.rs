@@ -1,6 +1,6 @@
-//! Goods by name or by the beginning of their code, found while the cashier types; and the shop's goods on keys.
+//! Search as you type, by name or code prefix; and the shop's quick keys.
 //!
-//! Digits belong to what is typed, until Enter or ↓ goes to the list: there the first nine rows have digits.
+//! Digits go into the search text until Enter or ↓ moves to the list, where they select one of the first nine rows.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use domain::quantity::Quantity;
@@ -11,9 +11,9 @@ use super::list::{by_digit, moved};
 use super::{Action, Page, Screen};
 use crate::tui::entry::{Entry, Keyed};
 
-/// Characters from which a search begins: one letter names half the catalogue.
+/// The shortest search text: one letter matches half the catalogue.
 const SEARCH_CHARS_MIN: usize = 2;
-/// As many as have digits.
+/// One result per digit key.
 pub const FOUND_MAX: usize = 9;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub struct Search {
     pub items: Vec<Item>,
     /// The row, once the cashier went to the list.
     pub at: Option<usize>,
-    /// How many of what is chosen.
+    /// The quantity to sell of the chosen item.
     pub quantity: Option<Quantity>,
 }
 
@@ -34,7 +34,7 @@ impl Search {
         (text.chars().count() >= SEARCH_CHARS_MIN).then(|| text.to_owned())
     }
 
-    /// Something was typed whose answer did not come yet.
+    /// Whether results for the current text are still awaited.
     pub fn looks(&self) -> bool {
         self.text().is_some() && self.text() != self.found_for
     }
@@ -54,7 +54,7 @@ impl Screen {
         asks.map(Action::Search)
     }
 
-    /// An answer that is not for what stands there now is too late.
+    /// Results for an outdated search text are ignored.
     pub(super) fn found(&mut self, text: &str, items: Vec<Item>) {
         if let Page::Search(search) = &mut self.page
             && search.text().as_deref() == Some(text)
@@ -142,7 +142,7 @@ impl Screen {
         }
     }
 
-    /// Sell what is on a key, counted from 0.
+    /// Sells the item on a quick key, counted from 0.
     pub(super) fn sell_quick(&mut self, index: usize, quantity: Option<Quantity>) -> Option<Action> {
         match self.shop.quick_keys.keys.get(index).map(|key| key.item.0.clone()) {
             Some(code) => {

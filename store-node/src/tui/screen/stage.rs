@@ -1,34 +1,33 @@
-//! Where a key lands: the page that is open, as far as the till's mode lets it be.
+//! Which part of the screen gets the keys: the open page, if the till's mode allows it.
 
 use messages::v1::view::{TillMode, TillView};
 
 use super::{Choices, FormKind, Menu, Page, Screen};
 
-/// The place where a key lands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
     /// The till cannot start.
     Stopped,
-    /// Also of a till that is locked.
+    /// Also shown while the till is locked.
     SignOn,
     Sale,
     /// `begun`: a tender was taken, there is no way back to the sale.
     Payment {
         begun: bool,
     },
-    /// The shift is too old: there is nothing but closing it.
+    /// The shift has expired and can only be closed.
     Expired,
-    /// A payment terminal is at work; `lost`: its answer did not come.
+    /// A payment terminal is busy; `lost`: its answer did not arrive.
     Terminal {
         lost: bool,
     },
     /// Paid; the fiscal device has not answered.
     Waiting,
-    /// The till must be told something before it does what was asked.
+    /// A prompt from the till.
     Asking,
     Menu,
     Form,
-    /// A question of the screen's own.
+    /// A confirmation asked by the screen itself.
     Ask,
     List,
     Back,

@@ -1,4 +1,4 @@
-//! While a payment terminal or the fiscal device owes an answer, and when a shift is too old to sell.
+//! Keys while the till waits for a payment terminal or the fiscal device, and when the shift has expired.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use messages::v1::till::TillCommand;
@@ -7,7 +7,7 @@ use messages::v1::view::TillView;
 use super::{Action, Choices, List, Menu, Page, Question, Screen};
 
 impl Screen {
-    /// While it is at work only Esc means something, and that was looked at already.
+    /// While the terminal is busy only Esc has an effect, and the caller has already handled it.
     pub(super) fn key_on_terminal(&mut self, key: KeyEvent, lost: bool) -> Option<Action> {
         match key.code {
             KeyCode::Char('r' | 'R' | 'к' | 'К') if lost => self.send_by_hand(TillCommand::Resume),

@@ -1,4 +1,4 @@
-//! Boxes of what the till asks before it does what was asked.
+//! Dialogs for the till's prompts.
 
 use messages::v1::till::Ask;
 

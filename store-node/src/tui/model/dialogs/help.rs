@@ -1,4 +1,4 @@
-//! Keys and words of the place where the cashier is, made from the list of actions.
+//! The keys and command words of the current screen, built from the list of actions.
 
 use super::{Dialog, DialogRow, WIDE};
 use crate::tui::actions::{self, Known, On};
@@ -18,11 +18,11 @@ pub(super) fn help(screen: &Screen, stage: Stage, from: usize, texts: &Texts) ->
     Dialog { from, ..Dialog::new(texts.say("help-title"), rows, texts.say("foot-help"), WIDE) }
 }
 
-/// Two columns of actions, and below them what is typed together.
+/// Two columns of actions, and below them notes on combined input.
 fn on(place: On, screen: &Screen, texts: &Texts, notes: &[&str]) -> Vec<DialogRow> {
     let here: Vec<[String; 3]> = actions::ALL
         .iter()
-        // What is in the menu stands there with its words.
+        // The menu shows its own actions with their command words.
         .filter(|known| known.on.includes(place) && known.digit.is_none())
         .map(|known| {
             let keys: Vec<&str> = screen.shop.keys_of(known.act).collect();

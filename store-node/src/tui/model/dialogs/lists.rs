@@ -1,4 +1,4 @@
-//! Boxes from which something is chosen: receipts, lines, goods.
+//! Dialogs for choosing receipts, lines or goods.
 
 use messages::v1::view::TillView;
 

@@ -1,4 +1,4 @@
-//! Boxes with figures: reports, counts, a price, a receipt that is read again.
+//! Dialogs with figures: reports, counts, a price check, a past receipt.
 
 use domain::money::Money;
 use domain::receipt::ReceiptKind;

@@ -1,4 +1,4 @@
-//! Boxes of a till that owes an answer: the fiscal device, a payment terminal, a shift that is too old.
+//! Dialogs of a blocked till: waiting for the fiscal device or a payment terminal, or with an expired shift.
 
 use chrono::{DateTime, FixedOffset};
 use messages::v1::view::TillView;
