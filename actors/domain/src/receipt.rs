@@ -16,12 +16,13 @@
 //! - R-9 A customer account is asked for something only after the number of the operation is in the history.
 //! - R-10 What burned points take off is part of the lines' discounts; lines do not change while it is there.
 //! - R-12 Change that the customer takes in points is a line of its own, added with the payment that leaves the change.
-//! - R-11 What an account gave is in the closed receipt, or is given back.
+//! - R-11 Every approved account debit is in the closed receipt, or is released.
 //! - R-5 The device's state before fiscalisation is in the receipt's history before the device is asked for anything.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{DateTime, FixedOffset, NaiveTime};
+use serde::{Deserialize, Serialize};
 
 use crate::allocation;
 use crate::claims::Claims;
@@ -62,7 +63,7 @@ pub enum State {
 }
 
 /// What a supervisor allowed.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approval {
     pub right: Right,
     pub requester: OperatorNumber,
@@ -343,12 +344,7 @@ impl Receipt {
                 self.state = if self.tendered.is_zero() { State::Open } else { State::Paying };
             }
             Event::AgeConfirmed { years } => self.age_confirmed = self.age_confirmed.max(*years),
-            Event::Approved { right, requester, approver, reason } => self.approvals.push(Approval {
-                right: *right,
-                requester: requester.clone(),
-                approver: approver.clone(),
-                reason: reason.clone(),
-            }),
+            Event::Approved(approval) => self.approvals.push(approval.clone()),
             Event::Claimed { claim } => self.claims.claim(claim.clone()),
             Event::Released { kind, key } => self.claims.release(*kind, key),
             Event::Taxed { lines } => {

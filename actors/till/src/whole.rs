@@ -1,5 +1,5 @@
-//! Receipts that come all at once, from a replay. Decided to their payment before anything is
-//! stored, so that a refusal leaves nothing behind; then one commit to the device's baseline, and one that closes.
+//! Complete receipts from a replay. Everything up to payment is decided before anything is stored, so that a refusal
+//! leaves nothing behind. One commit then stores it with the device's baseline, and a second closes it.
 
 use domain::money::Money;
 use domain::receipt::{Input, NewLine, ReceiptKind, State, Tender};
@@ -17,14 +17,15 @@ use crate::draft::Draft;
 use crate::finding::sale;
 use crate::goods;
 use crate::paying::drawer_holds;
+use crate::saga::closed_reply;
 use crate::staff::noted_grants;
 use crate::store::Changes;
 use crate::till::Till;
 use crate::wire::sold;
 
-/// What a whole receipt is about.
+/// The contents of a whole receipt.
 struct Goods {
-    /// Whose goods come back.
+    /// The sale that is being returned.
     sale: Option<FoundReceipt>,
     lines: Vec<NewLine>,
     customer: Option<String>,
@@ -54,7 +55,7 @@ impl Till {
             None => whole_lines(books, lines).await?,
         };
         let kind = if of.is_some() { ReceiptKind::Return } else { kind };
-        // No terminal is asked: a line of a replay says that it was paid.
+        // No terminal is used: the script says that the receipt was paid.
         let tenders = tenders.into_iter().map(|tender| Tender::new(tender.tender, tender.amount)).collect();
         let customer = customer.map(|number| customer_digits(&number)).transpose().map_err(refused)?;
         let goods = Goods { sale: back_of, lines, customer };
@@ -100,8 +101,11 @@ impl Till {
             return Err(refused(Refusal::NotCovered { due: draft.receipt.due() }));
         }
         let Some(document) = fiscal::document(&draft.receipt, &operator.name) else {
-            let (closing, _) = self.closing(&draft.receipt, None)?;
-            return self.store_closed(draft, permitted.and(closing)).await;
+            // Nothing goes to the fiscal device, so one commit is enough.
+            let (closing, closed) = self.closing(&draft.receipt, None)?;
+            self.books.commit(Changes::of(draft.records).and(permitted).and(closing)).await?;
+            self.dialogue.last_change = Some(closed.change);
+            return Ok(closed_reply(closed));
         };
         let baseline = fiscal::baseline(&mut *devices.fiscal).await;
         if let Ok(baseline) = &baseline {
@@ -110,18 +114,8 @@ impl Till {
         books.commit(permitted.and(Changes::of(draft.records))).await?;
         match baseline {
             Ok(baseline) => self.register(&document, &baseline, true).await,
-            Err(error) => Err(devices.wait(books, error.to_string().into())),
+            Err(error) => Err(devices.wait(books, error.into())),
         }
-    }
-
-    /// A receipt of which nothing goes to the device is stored in one go.
-    async fn store_closed(&mut self, draft: Draft, mut closing: Changes) -> Result<TillReply, TillError> {
-        let closed = closing.ended.as_ref().map(|ended| Box::new(ended.receipt.clone()));
-        closing.records.splice(0..0, draft.records);
-        self.books.commit(closing).await?;
-        let change = closed.as_ref().map(|receipt| receipt.change);
-        self.dialogue.last_change = change;
-        Ok(TillReply { change, due: Some(Money::ZERO), receipt: closed, ..TillReply::default() })
     }
 }
 
@@ -131,7 +125,7 @@ async fn whole_lines(books: &Books, lines: Vec<WholeLine>) -> Result<Vec<NewLine
         let complete = line.price.is_some() && line.name.is_some() && line.vat.is_some();
         let item = if complete { None } else { books.catalogue.by_code(&line.code).await.map_err(not_read)? };
         if item.as_ref().is_some_and(|item| item.gift_card) {
-            // Nobody says which card it is.
+            // A whole receipt has no field for the gift card's number.
             return Err(refused(Refusal::NoGiftCard));
         }
         made.push(goods::line(books, line, item)?);

@@ -6,6 +6,9 @@ use std::path::{Path, PathBuf};
 use chrono::TimeDelta;
 use devices::terminal::TerminalError;
 use domain::refusal::Refusal;
+use domain::tender::TenderKind;
+use messages::v1::accounts::DeclineCode;
+use store_node::tui::actions::{self, Act};
 use store_node::tui::texts::{Language, Texts};
 
 use super::fixture::{money, quantity};
@@ -43,7 +46,7 @@ fn every_text_is_said_somewhere_and_nothing_is_said_without_a_text() {
     let code: String = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
     let known = keys("en");
     // Keys that are made of a code at run time.
-    let made = ["refusal-", "reason-", "restored-", "right-"];
+    let made = ["refusal-", "reason-", "restored-", "right-", "tender-"];
     for key in known.iter().filter(|key| made.iter().all(|made| !key.starts_with(made))) {
         assert!(code.contains(&format!("\"{key}\"")), "nothing says {key}");
     }
@@ -80,12 +83,27 @@ fn figures_are_written_as_the_language_writes_them() {
 fn every_refusal_of_the_rules_has_its_text() {
     let known = keys("en");
     // Serde lists all variants when it does not know one.
-    let listed = serde_json::from_str::<Refusal>("\"?\"").unwrap_err().to_string();
-    let codes: Vec<&str> = listed.split('`').skip(3).step_by(2).collect();
-    assert!(codes.len() > 30 && codes.contains(&"already_paid"), "{listed}");
+    let of_rules = serde_json::from_str::<Refusal>("\"?\"").unwrap_err().to_string();
+    let of_accounts = serde_json::from_str::<DeclineCode>("\"?\"").unwrap_err().to_string();
+    let codes: Vec<&str> =
+        [&of_rules, &of_accounts].into_iter().flat_map(|listed| listed.split('`').skip(3).step_by(2)).collect();
+    assert!(codes.len() > 30 && codes.contains(&"already_paid") && codes.contains(&"card_blocked"), "{codes:?}");
     for code in codes {
         let key = format!("refusal-{}", code.replace('_', "-"));
         assert!(known.contains(&key), "{key} has no text");
+    }
+}
+
+#[test]
+fn every_tender_has_an_action_and_its_texts_in_every_language() {
+    for language in ["en", "ru", "uk"] {
+        let known = keys(language);
+        for &tender in TenderKind::ALL {
+            let action = actions::of(if tender == TenderKind::Points { Act::Burn } else { Act::Pay(tender) });
+            for key in [format!("tender-{}", tender.name().replace('_', "-")), action.text.to_owned()] {
+                assert!(known.contains(&key), "{key} has no text in {language}");
+            }
+        }
     }
 }
 

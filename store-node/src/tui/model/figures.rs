@@ -4,6 +4,7 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::refusal::Facts;
 use domain::tender::{TenderKind, Wallet};
+use domain::word::word_of;
 use messages::v1::accounts::Identified;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use messages::v1::view::{CustomerAccount, TillView};
@@ -38,7 +39,7 @@ pub(super) fn figures(
     }
     match stage {
         Stage::SignOn => (Figure::default(), None, Figure::default()),
-        // Money that goes back is given exactly.
+        // Refunds are exact: there is no change.
         Stage::Payment { .. } if view.kind == ReceiptKind::Return => {
             (Figure::default(), Some(Figure::default()), to_pay(view, texts))
         }
@@ -106,10 +107,10 @@ fn to_pay(view: &TillView, texts: &Texts) -> Figure {
     }
 }
 
-/// What was taken and is being typed, and what would go back.
+/// The tenders so far with the amount being typed, and the resulting change.
 fn paying(screen: &Screen, view: &TillView, texts: &Texts) -> (Figure, Figure) {
     let typed = screen.entry.amount().filter(|_| !screen.entry.is_empty());
-    let mut taken = view.tenders.iter().map(|taken| pair(texts, tender_key(taken.tender), taken.amount));
+    let mut taken = view.tenders.iter().map(|taken| pair(texts, &tender_key(taken.tender), taken.amount));
     let given = Figure {
         label: texts.say("given"),
         first: taken.next().unwrap_or_default(),
@@ -126,19 +127,11 @@ fn paying(screen: &Screen, view: &TillView, texts: &Texts) -> (Figure, Figure) {
     (given, change)
 }
 
-pub(super) fn tender_key(tender: TenderKind) -> &'static str {
-    match tender {
-        TenderKind::Cash => "tender-cash",
-        TenderKind::Card => "tender-card",
-        TenderKind::Gift => "tender-gift",
-        TenderKind::Credit => "tender-credit",
-        TenderKind::Points => "tender-points",
-        TenderKind::Qr => "tender-qr",
-        TenderKind::Prepaid => "tender-prepaid",
-    }
+pub(super) fn tender_key(tender: TenderKind) -> String {
+    format!("tender-{}", tender.name().replace('_', "-"))
 }
 
-/// Who the customer is, and the points there are. None: the store has not said.
+/// The customer's name and points. `None` if the store has not answered.
 fn known(account: &CustomerAccount, texts: &Texts) -> Option<String> {
     match account.known.as_ref()? {
         Identified::Customer(customer) => {
@@ -150,13 +143,8 @@ fn known(account: &CustomerAccount, texts: &Texts) -> Option<String> {
             Some(if customer.online { said } else { format!("{said} ?") })
         }
         Identified::Declined(no) => {
-            let code = serde_json::to_value(no.code).ok()?.as_str()?.to_owned();
-            Some(texts.refusal(&Refusal {
-                code,
-                text: no.code.to_string(),
-                facts: Facts { amount: no.available, ..Facts::default() },
-                subject: None,
-            }))
+            let (code, facts) = (word_of(&no.code).to_owned(), Facts { amount: no.available, ..Facts::default() });
+            Some(texts.refusal(&Refusal { code, text: no.code.to_string(), facts, subject: None }))
         }
     }
 }
@@ -170,7 +158,7 @@ fn points(receipt: &Receipt, texts: &Texts) -> String {
     })
 }
 
-/// A card or a phone as it may be seen over a shoulder: its last digits.
+/// Only the last digits of a card or phone number, since others can see the screen.
 pub(super) fn masked(number: &str) -> String {
     const SEEN: usize = 4;
     let hidden = number.chars().count().saturating_sub(SEEN);

@@ -1,4 +1,4 @@
-//! Goods that come back by their receipt: which lines, how much of each, and how the money goes back.
+//! A return with a receipt: choosing the lines, their quantities and the refund tender.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use domain::quantity::Quantity;
@@ -9,16 +9,17 @@ use messages::v1::till::{ReturnLine, TillCommand};
 use super::list::moved;
 use super::{Action, Page, Screen};
 use crate::tui::entry::{self, Entry};
+use crate::tui::{actions, keys};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Back {
     pub found: FoundReceipt,
-    /// Lines of which something is left, with how much of each comes back.
+    /// The lines that can still be returned, with the chosen quantities.
     pub lines: Vec<BackLine>,
     pub at: usize,
     /// The quantity that is being typed for the line.
     pub entry: Entry,
-    /// The lines are chosen; how does the money go back?
+    /// The lines are chosen; the refund tender is next.
     pub paying: bool,
 }
 
@@ -54,19 +55,13 @@ impl Screen {
     pub(super) fn key_on_back(&mut self, key: KeyEvent) -> Option<Action> {
         let Page::Back(back) = &mut self.page else { return None };
         if back.paying {
-            let tender = match key.code {
-                KeyCode::Char('+') | KeyCode::F(12) => TenderKind::Cash,
-                KeyCode::F(2) => TenderKind::Card,
-                KeyCode::F(3) => TenderKind::Qr,
-                KeyCode::F(4) => TenderKind::Points,
-                KeyCode::F(5) => TenderKind::Gift,
-                KeyCode::F(6) => TenderKind::Credit,
-                KeyCode::Esc | KeyCode::F(7) => {
-                    back.paying = false;
-                    return None;
-                }
-                _ => return Some(Action::Bell),
-            };
+            if matches!(key.code, KeyCode::Esc | KeyCode::F(7)) {
+                back.paying = false;
+                return None;
+            }
+            let name = keys::name_of(&key.code.into());
+            let chosen = actions::refunds().find(|(_, known)| known.keys.contains(&name.as_str()));
+            let Some((tender, _)) = chosen else { return Some(Action::Bell) };
             let command = back.command(tender);
             return self.send_by_hand(command);
         }

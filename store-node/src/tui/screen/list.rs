@@ -8,7 +8,7 @@ use messages::v1::view::TillView;
 
 use super::{Action, Page, Report, Screen};
 
-/// Rows that PgUp and PgDn go by.
+/// How many rows PgUp and PgDn move.
 const PAGE_ROWS: usize = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl List {
     }
 }
 
-/// Where an arrow leads in a list of `count` rows.
+/// The selected row after a navigation key, in a list of `count` rows.
 pub(super) fn moved(at: usize, count: usize, code: KeyCode) -> Option<usize> {
     let last = count.saturating_sub(1);
     Some(match code {
@@ -77,8 +77,7 @@ impl Screen {
                 None => return Some(Action::Bell),
             },
         };
-        let choices = list.choices.clone();
-        match choices {
+        match list.choices.clone() {
             Choices::Parked(parked) => {
                 let parked = parked.get(row).map(|parked| parked.uid);
                 self.page = Page::Base;
@@ -96,9 +95,7 @@ impl Screen {
                 let line = view.lines.iter().filter(|line| !line.voided).nth(row).map(|line| line.line);
                 // A digit alone must not move money: it goes to the row, Enter takes it out.
                 if key.code != KeyCode::Enter {
-                    if let Page::List(list) = &mut self.page {
-                        list.at = row;
-                    }
+                    list.at = row;
                     return None;
                 }
                 self.page = Page::Base;

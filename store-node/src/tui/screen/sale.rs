@@ -5,20 +5,18 @@ use messages::v1::receipt::ReceiptLine;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 
+use super::list::moved;
 use super::{Action, Count, FormKind, Menu, Page, Question, Screen};
 use crate::tui::actions::{Act, On};
 use crate::tui::entry::Keyed;
 use crate::tui::shop::Spoken;
 
-/// "999999.999" is more than anybody sends with a scan.
+/// Longest quantity before the `*` in a scan: "999999.999".
 const QUANTITY_CHARS_MAX: usize = 10;
-
-/// Lines that PgUp and PgDn go by.
-const PAGE_LINES: isize = 8;
 
 impl Screen {
     pub(super) fn key_on_sale(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
-        // A minus inside a code is a minus.
+        // Inside a code, a minus is a character and not the void key.
         let in_code = key.code == KeyCode::Char('-') && !self.entry.is_empty();
         if let Some(act) = self.shop.act_of(&key, On::Sale).filter(|_| !in_code) {
             return self.act(view, act, None);
@@ -47,14 +45,13 @@ impl Screen {
         // A marking code may have a star in it, but never so near to its beginning.
         let near = data.split_once('*').is_some_and(|(before, _)| before.len() <= QUANTITY_CHARS_MAX);
         let command = match Keyed::read(&data) {
-            _ if !near => TillCommand::Scan { data, quantity: None },
-            Keyed::Code { data, quantity } => TillCommand::Scan { data, quantity },
-            Keyed::Quantity(_) | Keyed::BadQuantity => TillCommand::Scan { data, quantity: None },
+            Keyed::Code { data, quantity } if near => TillCommand::Scan { data, quantity },
+            _ => TillCommand::Scan { data, quantity: None },
         };
         self.send_scanned(command)
     }
 
-    /// Do what a key, a word or a menu stands for. A word has what was typed with it; for a key that is the input line.
+    /// Performs an action. A command word brings its own argument; for a key the argument is the input line.
     pub(super) fn act(&mut self, view: &TillView, act: Act, spoken: Option<Spoken>) -> Option<Action> {
         let by_key = spoken.is_none();
         let word = spoken.as_ref().map(|spoken| spoken.word.clone()).unwrap_or_default();
@@ -132,7 +129,7 @@ impl Screen {
         }
     }
 
-    /// Enter with nothing typed is a scanner's second one, and does nothing.
+    /// Enter on an empty line is ignored: some scanners send it twice.
     fn entered(&mut self, view: &TillView) -> Option<Action> {
         if self.entry.is_empty() {
             return None;
@@ -186,7 +183,7 @@ impl Screen {
         }
     }
 
-    /// The selected line; without one the last that counts.
+    /// The selected line, or else the last one that is not voided.
     pub(super) fn chosen<'view>(&self, view: &'view TillView) -> Option<&'view ReceiptLine> {
         let by_number = |number: u32| view.lines.iter().find(|line| line.line == number);
         let last = || {
@@ -199,28 +196,18 @@ impl Screen {
     }
 
     fn move_selection(&mut self, view: &TillView, code: KeyCode) {
-        let last = view.lines.len() as isize - 1;
-        let now = self
-            .selected
-            .and_then(|selected| view.lines.iter().position(|line| line.line == selected))
-            .map_or(last, |index| index as isize);
-        let to = match code {
-            // The first press shows where the selection is.
-            KeyCode::Up if self.selected.is_none() => now,
-            KeyCode::Up => now - 1,
-            KeyCode::Down => now + 1,
-            KeyCode::PageUp => now - PAGE_LINES,
-            KeyCode::PageDown => now + PAGE_LINES,
-            KeyCode::Home => 0,
-            KeyCode::End => last,
-            _ => return,
-        };
-        let to = usize::try_from(to.min(last).max(0)).unwrap_or(0);
-        self.selected = view.lines.get(to).map(|line| line.line);
+        let selected = view.lines.iter().position(|line| Some(line.line) == self.selected);
+        let at = selected.unwrap_or(view.lines.len().saturating_sub(1));
+        // The first press only shows where the selection is.
+        let to =
+            if code == KeyCode::Up && self.selected.is_none() { Some(at) } else { moved(at, view.lines.len(), code) };
+        if let Some(to) = to {
+            self.selected = view.lines.get(to).map(|line| line.line);
+        }
     }
 }
 
-/// `.5`: the goods on the fifth key, counted here from 0.
+/// The index, from 0, of the quick key that is typed as `.5` for the fifth.
 fn quick(typed: &str) -> Option<usize> {
     let digits = typed.strip_prefix(['.', ','])?;
     let all_digits = (1..=2).contains(&digits.len()) && digits.chars().all(|c| c.is_ascii_digit());

@@ -1,4 +1,4 @@
-//! Boxes of a till that owes an answer: the fiscal device, a payment terminal, a shift that is too old.
+//! Dialogs of a blocked till: waiting for the fiscal device or a payment terminal, or with an expired shift.
 
 use chrono::{DateTime, FixedOffset};
 use messages::v1::view::TillView;
@@ -42,7 +42,7 @@ pub(super) fn terminal(
 ) -> Dialog {
     let work = view.terminal.as_ref();
     let mut rows: Vec<DialogRow> = Vec::new();
-    rows.extend(work.map(|work| sum(texts, tender_key(work.tender), work.amount)));
+    rows.extend(work.map(|work| sum(texts, &tender_key(work.tender), work.amount)));
     if lost {
         rows.push(DialogRow::Text(texts.say("terminal-lost")));
         rows.extend(reason(screen, view, texts));
