@@ -53,6 +53,8 @@ pub enum ReportError {
     NoSuchChoice { report: &'static str, name: String },
     #[error("\"{name}\" of report \"{report}\" cannot be \"{value}\": choose one of {known}")]
     NoSuchValue { report: &'static str, name: String, value: String, known: String },
+    #[error("\"{0}\" is not a day: write it as 2026-11-25")]
+    NotADay(String),
     #[error("the first day, {from}, is after the last, {to}")]
     DaysTurnedRound { from: NaiveDate, to: NaiveDate },
     #[error("the report has more than {rows_max} rows: choose fewer days or one store")]

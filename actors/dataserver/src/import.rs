@@ -9,38 +9,27 @@ use std::fs::File;
 use std::hash::{BuildHasher, RandomState};
 use std::io::{BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
-use std::str::FromStr;
 
 use csv::ByteRecord;
 use domain::hours::Hours;
-use domain::item::{self, FIELDS, Field, Item, Kind};
+use domain::item::{self, FIELDS, Field, Item, Kind, Mistake};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::vat::VatRate;
+use domain::{mistake, require};
 use serde::Deserialize;
 use serde::de::value::MapDeserializer;
 use serde_json::{Value, json};
+
+use crate::invalid::Invalid;
+use crate::requests::PublishError;
 
 const UTF8_MARK: &[u8] = b"\xef\xbb\xbf";
 /// Longest first line, in bytes: more is not a list of our columns.
 const HEADER_BYTES_MAX: u64 = 4096;
 
-#[derive(Debug, thiserror::Error)]
-pub enum FileError {
-    #[error("{name} cannot be read: {error}")]
-    Unreadable { name: String, error: std::io::Error },
-    #[error("{name}:1 {column}: {why}")]
-    Header { name: String, column: String, why: String },
-}
-
-/// A row that is not an item: `file:line column: why`.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{name}:{line} {column}: {why}")]
-pub struct BadRow {
-    pub name: String,
-    pub line: u64,
-    pub column: String,
-    pub why: String,
+fn unreadable(name: &str, error: impl std::fmt::Display) -> PublishError {
+    PublishError::Refused(format!("{name} cannot be read: {error}"))
 }
 
 /// Of the columns of one field: only a range has two.
@@ -62,13 +51,13 @@ pub struct ItemRows {
 }
 
 impl ItemRows {
-    pub fn open(path: &Path, name: &str) -> Result<ItemRows, FileError> {
-        let file = File::open(path).map_err(|error| FileError::Unreadable { name: name.to_owned(), error })?;
+    pub fn open(path: &Path, name: &str) -> Result<ItemRows, PublishError> {
+        let file = File::open(path).map_err(|error| unreadable(name, error))?;
         ItemRows::read(file, name)
     }
 
-    fn read(file: File, name: &str) -> Result<ItemRows, FileError> {
-        let unreadable = |error| FileError::Unreadable { name: name.to_owned(), error };
+    fn read(file: File, name: &str) -> Result<ItemRows, PublishError> {
+        let unreadable = |error: std::io::Error| unreadable(name, error);
         let bytes_total = file.metadata().map_err(unreadable)?.len();
         let mut input = BufReader::new(file);
         let mut header = Vec::new();
@@ -80,8 +69,7 @@ impl ItemRows {
         let mut reader =
             csv::ReaderBuilder::new().delimiter(delimiter).flexible(true).has_headers(true).from_reader(input);
         let names = reader.byte_headers().map_err(|error| unreadable(std::io::Error::other(error)))?.clone();
-        let fields =
-            fields(&names).map_err(|(column, why)| FileError::Header { name: name.to_owned(), column, why })?;
+        let fields = fields(&names).map_err(|mistake| Invalid::Row { file: name.to_owned(), line: 1, mistake })?;
         Ok(ItemRows {
             name: name.to_owned(),
             reader,
@@ -96,8 +84,8 @@ impl ItemRows {
     }
 
     /// Begin again with the first row of the same file.
-    pub fn rewind(&mut self) -> Result<(), FileError> {
-        let unreadable = |error| FileError::Unreadable { name: self.name.clone(), error };
+    pub fn rewind(&mut self) -> Result<(), PublishError> {
+        let unreadable = |error: std::io::Error| unreadable(&self.name, error);
         let mut file = self.reader.get_ref().get_ref().try_clone().map_err(unreadable)?;
         file.rewind().map_err(unreadable)?;
         *self = ItemRows::read(file, &self.name)?;
@@ -113,108 +101,93 @@ impl ItemRows {
     }
 
     /// The next row; `None` at the end of the file.
-    pub fn next_row(&mut self) -> Result<Option<Result<Item, BadRow>>, FileError> {
-        let mut record = std::mem::take(&mut self.record);
-        let read = self.reader.read_byte_record(&mut record);
-        let more = read
-            .map_err(|error| FileError::Unreadable { name: self.name.clone(), error: std::io::Error::other(error) })?;
-        let row = more.then(|| {
-            let line = record.position().map_or(0, csv::Position::line);
-            self.item(&record, line).map_err(|(column, why)| BadRow { name: self.name.clone(), line, column, why })
-        });
-        self.record = record;
-        Ok(row)
+    pub fn next_row(&mut self) -> Result<Option<Result<Item, Invalid>>, PublishError> {
+        if !self.reader.read_byte_record(&mut self.record).map_err(|error| unreadable(&self.name, error))? {
+            return Ok(None);
+        }
+        let line = self.record.position().map_or(0, csv::Position::line);
+        Ok(Some(self.item(line).map_err(|mistake| Invalid::Row { file: self.name.clone(), line, mistake })))
     }
 
-    fn item(&mut self, record: &ByteRecord, line: u64) -> Result<Item, (String, String)> {
-        if record.len() != self.width {
-            let why = format!("{} columns are expected, not {}", self.width, record.len());
-            return Err(("row".to_owned(), why));
-        }
+    fn item(&mut self, line: u64) -> Result<Item, Mistake> {
+        require!(self.record.len() == self.width, "row", "bad-width", given = self.record.len(), expected = self.width);
         let mut row: Vec<(&str, Value)> = Vec::with_capacity(self.fields.len());
         for (field, places) in &self.fields {
-            row.extend(self.value(field, *places, record)?.map(|value| (field.name, value)));
+            row.extend(self.value(field, *places)?.map(|value| (field.name, value)));
         }
         let item = Item::deserialize(MapDeserializer::new(row.into_iter()))
-            .map_err(|error: serde_json::Error| ("row".to_owned(), error.to_string()))?;
-        item::check(&item).map_err(|broken| (broken.field.to_owned(), broken.why))?;
+            .map_err(|error: serde_json::Error| mistake!("row", "bad-row", why = error))?;
+        item::check(&item)?;
         match self.lines.insert(self.hasher.hash_one(&item.code.0), line) {
-            Some(first) => Err(("code".to_owned(), format!("{} is already on line {first}", item.code))),
+            Some(first) => Err(mistake!("code", "bad-code-twice", given = item.code, line = first)),
             None => Ok(item),
         }
     }
 
     /// What a row says of a field, as an item's JSON has it; `None` if it is left out.
-    fn value(&self, field: &Field, places: Places, record: &ByteRecord) -> Result<Option<Value>, (String, String)> {
+    fn value(&self, field: &Field, places: Places) -> Result<Option<Value>, Mistake> {
         let cell = |column: usize| {
-            let bytes = places[column].and_then(|place| record.get(place)).unwrap_or_default();
-            let text = std::str::from_utf8(bytes).map_err(|_| "it is not UTF-8 text".to_owned());
+            let bytes = places[column].and_then(|place| self.record.get(place)).unwrap_or_default();
+            let text = std::str::from_utf8(bytes).map_err(|_| mistake!("", "bad-encoding"));
             let value = text.and_then(|text| match text.trim() {
                 "" if !field.needed => Ok(None),
                 text => read(field.kind, text, self.decimal_comma).map(Some),
             });
-            value.map_err(|why| (field.columns()[column].to_owned(), why))
+            value.map_err(|mistake| mistake.within(field.columns()[column], ""))
         };
         let Kind::Amounts([from, to]) = field.kind else { return cell(0) };
         match (cell(0)?, cell(1)?) {
             (Some(from), Some(to)) => Ok(Some(json!([from, to]))),
             (None, None) => Ok(None),
-            (Some(_), None) => Err((to.to_owned(), format!("it is empty, but {from} is not"))),
-            (None, Some(_)) => Err((from.to_owned(), format!("it is empty, but {to} is not"))),
+            (Some(_), None) => Err(mistake!(to, "bad-half-range", other = from)),
+            (None, Some(_)) => Err(mistake!(from, "bad-half-range", other = to)),
         }
     }
 }
 
-fn fields(names: &ByteRecord) -> Result<Vec<(&'static Field, Places)>, (String, String)> {
+fn fields(names: &ByteRecord) -> Result<Vec<(&'static Field, Places)>, Mistake> {
     let known = || FIELDS.iter().flat_map(|field| field.columns().iter().map(move |name| (*name, field.needed)));
     let mut columns = HashMap::new();
     for (index, bytes) in names.iter().enumerate() {
         let name = String::from_utf8_lossy(bytes).trim().to_lowercase();
         let Some((column, _)) = known().find(|(known, _)| *known == name) else {
             let known: Vec<&str> = known().map(|(known, _)| known).collect();
-            let why = format!("this column is not known: the first line names {}", known.join(", "));
-            return Err((if name.is_empty() { format!("column {}", index + 1) } else { name }, why));
+            let name = if name.is_empty() { format!("column {}", index + 1) } else { name };
+            return Err(mistake!(name, "bad-column", known = known.join(", ")));
         };
-        if columns.insert(column, index).is_some() {
-            return Err((name, "this column appears twice".to_owned()));
-        }
+        require!(columns.insert(column, index).is_none(), name, "bad-column-twice");
     }
-    match known().find(|(name, needed)| *needed && !columns.contains_key(name)) {
-        Some((name, _)) => Err((name.to_owned(), "this column is missing from the first line".to_owned())),
-        None => {
-            let places = |field: &Field| [0, 1].map(|column| columns.get(field.columns().get(column)?).copied());
-            let there = FIELDS.iter().map(|field| (field, places(field)));
-            Ok(there.filter(|(_, places)| places.iter().any(Option::is_some)).collect())
-        }
+    for (name, needed) in known() {
+        require!(!needed || columns.contains_key(name), name, "bad-column-missing");
     }
+    let places = |field: &Field| [0, 1].map(|column| columns.get(field.columns().get(column)?).copied());
+    let there = FIELDS.iter().map(|field| (field, places(field)));
+    Ok(there.filter(|(_, places)| places.iter().any(Option::is_some)).collect())
 }
 
-/// A cell as JSON.
-fn read(kind: Kind, text: &str, decimal_comma: bool) -> Result<Value, String> {
-    let decimal = || if decimal_comma { text.replace(',', ".") } else { text.to_owned() };
+/// Parse the text of a cell or a form field into JSON.
+pub(crate) fn read(kind: Kind, text: &str, decimal_comma: bool) -> Result<Value, Mistake> {
+    let is_decimal = matches!(kind, Kind::Amount | Kind::Amounts(_) | Kind::Weight);
+    let text = if is_decimal && decimal_comma { text.replace(',', ".") } else { text.to_owned() };
     match kind {
-        Kind::Text => Ok(text.into()),
-        Kind::Texts => Ok(text.split('|').map(str::trim).filter(|part| !part.is_empty()).map(Value::from).collect()),
-        Kind::Amount | Kind::Amounts(_) => checked::<Money>(decimal()),
-        Kind::Weight => checked::<Quantity>(decimal()),
-        Kind::Vat => checked::<VatRate>(text.to_owned()),
-        Kind::Hours => checked::<Hours>(text.to_owned()),
-        Kind::Unit if ["pc", "kg"].contains(&text) => Ok(text.into()),
-        Kind::Unit => Err(format!("\"{text}\" is not a unit: pc or kg is expected")),
-        Kind::Whole(largest) => match text.parse::<u32>() {
-            Ok(number) if number <= largest => Ok(number.into()),
-            _ => Err(format!("\"{text}\" is not a whole number that fits here")),
-        },
-        Kind::Flag => match text.to_ascii_lowercase().as_str() {
-            "1" | "yes" | "true" => Ok(true.into()),
-            "0" | "no" | "false" => Ok(false.into()),
-            _ => Err(format!("\"{text}\" is not an answer: yes or no is expected")),
-        },
+        Kind::Text => (),
+        Kind::Amount | Kind::Amounts(_) => require!(text.parse::<Money>().is_ok(), "", "bad-amount", given = text),
+        Kind::Weight => require!(text.parse::<Quantity>().is_ok(), "", "bad-quantity", given = text),
+        Kind::Vat => require!(text.parse::<VatRate>().is_ok(), "", "bad-vat", given = text),
+        Kind::Hours => require!(text.parse::<Hours>().is_ok(), "", "bad-times", given = text),
+        Kind::Unit => require!(text == "pc" || text == "kg", "", "bad-unit", given = text),
+        Kind::Texts => return Ok(text.split('|').map(str::trim).filter(|part| !part.is_empty()).collect()),
+        Kind::Whole(largest) => {
+            let number = text.parse::<u32>().ok().filter(|number| *number <= largest);
+            return number.map(Value::from).ok_or_else(|| mistake!("", "bad-whole", given = text));
+        }
+        Kind::Flag => {
+            return match text.to_ascii_lowercase().as_str() {
+                "1" | "yes" | "true" => Ok(true.into()),
+                "0" | "no" | "false" => Ok(false.into()),
+                _ => Err(mistake!("", "bad-flag", given = text)),
+            };
+        }
     }
-}
-
-/// The text, if it is a `T`.
-fn checked<T: FromStr<Err: std::fmt::Display>>(text: String) -> Result<Value, String> {
-    text.parse::<T>().map_err(|error| error.to_string())?;
     Ok(text.into())
 }

@@ -16,6 +16,7 @@
 pub mod browse;
 pub mod commands;
 pub mod import;
+pub mod invalid;
 mod items;
 pub mod pages;
 pub mod pin;

@@ -7,6 +7,8 @@ use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use messages::v1::catalogue::{BarcodeRule, Item, Role};
 use serde::Serialize;
 
+use crate::invalid::Invalid;
+
 /// Rows of one request: one transaction, and one delta that a till keeps whole.
 pub const ROWS_MAX: usize = 10_000;
 /// Operators of one request: hashing a PIN takes a twentieth of a second on purpose.
@@ -144,7 +146,10 @@ pub struct Published {
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PublishError {
-    /// The rules say no; nothing was changed.
+    /// Nothing was changed.
+    #[error(transparent)]
+    Invalid(#[from] Invalid),
+    /// A refusal that no form can cause, such as an unreadable file; it is not translated.
     #[error("{0}")]
     Refused(String),
     #[error("{count} rows are too many for one request: at most {count_max} are taken")]
@@ -169,7 +174,7 @@ pub struct ImportView {
     pub unchanged: u64,
     pub bad_rows: u64,
     /// The first of the bad rows, as `file:line column: why`.
-    pub bad: Vec<String>,
+    pub bad: Vec<Invalid>,
     /// Why it failed.
     pub failure: Option<String>,
 }

@@ -5,6 +5,8 @@
 mod checks;
 mod scales;
 
+use domain::item::Mistake;
+use domain::mistake;
 use messages::codec::{from_body, to_body};
 use messages::v1::scales::Scales;
 use messages::v1::settings::{
@@ -12,13 +14,14 @@ use messages::v1::settings::{
 };
 use serde_json::Value;
 
+use crate::invalid::Invalid;
 use checks::Check;
 
 /// A section by its name.
 #[derive(Clone, Copy, Debug)]
 pub struct SectionKind {
     pub name: &'static str,
-    body: fn(&str) -> Result<Vec<u8>, String>,
+    body: fn(&str) -> Result<Vec<u8>, Mistake>,
     json: fn(&[u8]) -> Result<Value, String>,
     defaults: fn() -> Value,
 }
@@ -36,21 +39,14 @@ pub const SECTIONS: [SectionKind; 9] = [
     kind::<Scales>(),
 ];
 
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "\"{name}\" is not a section of the settings: roles, cash, sale, tax, quick_keys, bindings, receipt_text, loyalty or scales is expected"
-)]
-pub struct NoSuchSection {
-    name: String,
-}
-
-pub fn find(name: &str) -> Result<SectionKind, NoSuchSection> {
-    SECTIONS.into_iter().find(|kind| kind.name == name).ok_or_else(|| NoSuchSection { name: name.to_owned() })
+pub fn find(name: &str) -> Result<SectionKind, Invalid> {
+    let found = SECTIONS.into_iter().find(|kind| kind.name == name);
+    found.ok_or_else(|| Invalid::Other(mistake!("", "bad-section", given = name)))
 }
 
 impl SectionKind {
-    /// The body to publish, or a sentence.
-    pub fn body(self, json: &str) -> Result<Vec<u8>, String> {
+    /// Validate the JSON and encode it for publishing.
+    pub fn body(self, json: &str) -> Result<Vec<u8>, Mistake> {
         (self.body)(json)
     }
 
@@ -69,13 +65,13 @@ const fn kind<S: Section + Check>() -> SectionKind {
     SectionKind { name: S::NAME, body: body::<S>, json: json::<S>, defaults: || written(&S::default()) }
 }
 
-fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, String> {
-    let unreadable = |error: serde_json::Error| format!("the JSON cannot be used: {error}");
+fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, Mistake> {
+    let unreadable = |error: serde_json::Error| mistake!("", "bad-json", why = error);
     let given: Value = serde_json::from_str(json).map_err(unreadable)?;
     // Read from the text once more, because only the text knows lines and columns.
     let section: S = serde_json::from_str(json).map_err(unreadable)?;
     if let Some(field) = unknown_field(&given, &written(&section)) {
-        return Err(format!("\"{field}\" is not a field of it"));
+        return Err(mistake!("", "bad-field", given = field));
     }
     section.check()?;
     Ok(to_body(&section))

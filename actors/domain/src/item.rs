@@ -3,6 +3,8 @@
 //! Files, forms, pages and scripts are drawn from [`FIELDS`]. A new field is a line in [`Item`], [`Item::new`] and
 //! [`FIELDS`], and its limits in [`check`]; the head office enforces these, and every till may rely on them.
 
+use std::ops::RangeInclusive;
+
 use chrono::{DateTime, FixedOffset};
 use serde::{Deserialize, Serialize};
 
@@ -23,12 +25,12 @@ pub const GROUP_CHARS_MAX: usize = 128;
 const BARCODE_CHARS_MAX: usize = 48;
 /// Barcodes of one item; more is a mistake in the file, such as a whole column in one cell.
 const BARCODES_MAX: usize = 256;
-/// Highest price, in minor units: a thousand times that is still far below what money can hold.
-const PRICE_MINOR_MAX: i64 = 100_000_000_000;
+/// Highest price: a thousand times that is still far below what money can hold.
+const PRICE_MAX: Money = Money::from_minor(100_000_000_000);
 /// In years; no law requires more.
 const MIN_AGE_MAX: u8 = 99;
-/// Heaviest wrapping, in grams: more than the goods that a counter scale takes.
-const TARE_THOUSANDTHS_MAX: i64 = 100_000;
+/// Heaviest wrapping: more than the goods that a counter scale takes.
+const TARE_MAX: Quantity = Quantity::from_thousandths(100_000);
 /// The longest that label scales can print.
 const SHELF_LIFE_DAYS_MAX: u16 = 9_999;
 /// Longest list of ingredients, in characters: the longest text that any label scale keeps.
@@ -187,94 +189,117 @@ impl Field {
     }
 }
 
-/// Which field of an item is refused, and why.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{field}: {why}")]
-pub struct BadItem {
-    pub field: &'static str,
-    pub why: String,
+/// A value that failed validation. It holds no sentence, so that each reader can be told in their own language.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mistake {
+    /// The name or path of the field; empty if no single field is at fault.
+    pub field: String,
+    /// The key of the text that explains it, in `actors/dataserver/locales`.
+    pub key: &'static str,
+    pub args: Vec<(&'static str, String)>,
 }
 
-pub fn check(item: &Item) -> Result<(), BadItem> {
-    let refuse = |field, why: String| Err(BadItem { field, why });
-    if let Some(why) = bad_text(&item.code.0, CODE_CHARS_MAX) {
-        return refuse("code", why);
+impl Mistake {
+    /// Put the name of the enclosing object before the field's.
+    #[must_use]
+    pub fn within(self, outer: &str, separator: &str) -> Mistake {
+        let field = if self.field.is_empty() { outer.to_owned() } else { [outer, separator, &self.field].concat() };
+        Mistake { field, ..self }
     }
-    if let Some(why) = bad_text(&item.name, NAME_CHARS_MAX) {
-        return refuse("name", why);
-    }
-    let highest = Money::from_minor(PRICE_MINOR_MAX);
-    if item.price.is_negative() || item.price > highest {
-        return refuse("price", format!("{} is not between 0 and {highest}", item.price));
-    }
-    if item.barcodes.len() > BARCODES_MAX {
-        return refuse("barcodes", format!("{} are more than the {BARCODES_MAX} allowed", item.barcodes.len()));
-    }
+}
+
+/// A [`Mistake`] from its field, its key and the named arguments of its text.
+#[macro_export]
+macro_rules! mistake {
+    ($field:expr, $key:literal $(, $name:ident = $value:expr)*) => {
+        $crate::item::Mistake {
+            field: $field.to_string(),
+            key: $key,
+            args: vec![$((stringify!($name), $value.to_string())),*],
+        }
+    };
+}
+
+/// Return a [`mistake!`] unless the condition holds.
+#[macro_export]
+macro_rules! require {
+    ($holds:expr, $($mistake:tt)+) => {
+        if !$holds {
+            return Err($crate::mistake!($($mistake)+));
+        }
+    };
+}
+
+pub fn check(item: &Item) -> Result<(), Mistake> {
+    check_text("code", &item.code.0, CODE_CHARS_MAX)?;
+    check_text("name", &item.name, NAME_CHARS_MAX)?;
+    check_amount("price", item.price, PRICE_MAX)?;
+    check_count("barcodes", item.barcodes.len(), BARCODES_MAX)?;
     for barcode in &item.barcodes {
-        if let Some(why) = bad_text(barcode, BARCODE_CHARS_MAX) {
-            return refuse("barcodes", why);
-        }
-        if let Some(expected) = expected_check_digit(barcode).filter(|_| barcode.len() == 13)
-            && !has_check_digit(barcode)
-        {
-            return refuse("barcodes", format!("{barcode} has a wrong check digit: {expected} is expected"));
+        check_text("barcodes", barcode, BARCODE_CHARS_MAX)?;
+        if let Some(expected) = expected_check_digit(barcode).filter(|_| barcode.len() == 13) {
+            require!(has_check_digit(barcode), "barcodes", "bad-check-digit", given = barcode, expected = expected);
         }
     }
-    if item.plu == Some(0) {
-        return refuse("plu", "0 is not a number that scales can use".to_owned());
+    require!(item.plu != Some(0), "plu", "bad-plu");
+    if let Some(group) = &item.group {
+        check_text("group", group, GROUP_CHARS_MAX)?;
     }
-    if let Some(why) = item.group.as_deref().and_then(|group| bad_text(group, GROUP_CHARS_MAX)) {
-        return refuse("group", why);
-    }
-    if let Some(years) = item.min_age.filter(|years| *years > MIN_AGE_MAX) {
-        return refuse("min_age", format!("{years} years are more than {MIN_AGE_MAX}"));
+    if let Some(years) = item.min_age {
+        require!(years <= MIN_AGE_MAX, "min_age", "bad-years", given = years, max = MIN_AGE_MAX);
     }
     if let Some([from, to]) = item.open_price {
-        if from.is_negative() || to > highest {
-            return refuse("open_price", format!("{from} to {to} is not between 0 and {highest}"));
-        }
-        if from > to {
-            return refuse("open_price", format!("{from} to {to} is no range: the lower price comes first"));
-        }
+        let fits = !from.is_negative() && to <= PRICE_MAX;
+        require!(fits, "open_price", "bad-prices", from = from, to = to, max = PRICE_MAX);
+        require!(from <= to, "open_price", "bad-price-order", from = from, to = to);
     }
     if let Some(deposit) = &item.deposit {
-        if *deposit == item.code {
-            return refuse("deposit", "an item cannot be the deposit of itself".to_owned());
-        }
-        if bad_text(&deposit.0, CODE_CHARS_MAX).is_some() {
-            return refuse("deposit", format!("\"{deposit}\" cannot be the code of an item"));
-        }
+        require!(*deposit != item.code, "deposit", "bad-own-deposit");
+        check_code("deposit", deposit)?;
     }
-    if let Some(tare) = item.tare.filter(|tare| !(0..=TARE_THOUSANDTHS_MAX).contains(&tare.thousandths())) {
-        let heaviest = Quantity::from_thousandths(TARE_THOUSANDTHS_MAX);
-        return refuse("tare", format!("{tare} kg is not between 0 and {heaviest}"));
+    if let Some(tare) = item.tare {
+        require!((Quantity::ZERO..=TARE_MAX).contains(&tare), "tare", "bad-tare", given = tare, max = TARE_MAX);
     }
-    if let Some(days) = item.shelf_life_days.filter(|days| *days > SHELF_LIFE_DAYS_MAX) {
-        return refuse("shelf_life_days", format!("{days} days are more than {SHELF_LIFE_DAYS_MAX}"));
+    if let Some(days) = item.shelf_life_days {
+        require!(days <= SHELF_LIFE_DAYS_MAX, "shelf_life_days", "bad-days", given = days, max = SHELF_LIFE_DAYS_MAX);
     }
-    if let Some(text) = &item.ingredients
-        && bad_text(text, INGREDIENTS_CHARS_MAX).is_some()
-    {
-        let why =
-            format!("1 to {INGREDIENTS_CHARS_MAX} characters in one line, without spaces at the ends, are expected");
-        return refuse("ingredients", why);
+    if let Some(text) = &item.ingredients {
+        require!(is_plain(text, INGREDIENTS_CHARS_MAX), "ingredients", "bad-line", max = INGREDIENTS_CHARS_MAX);
     }
     Ok(())
 }
 
-/// What is wrong with a text that people type and tills compare.
-pub fn bad_text(text: &str, chars_max: usize) -> Option<String> {
-    if text.trim().is_empty() {
-        Some("it is empty".to_owned())
-    } else if text.trim() != text {
-        Some(format!("\"{text}\" begins or ends with a space"))
-    } else if text.chars().any(char::is_control) {
-        Some("it has a line break, a tab or another control character".to_owned())
-    } else if text.chars().count() > chars_max {
-        Some(format!("it has more than {chars_max} characters"))
-    } else {
-        None
-    }
+fn check_text(field: &str, text: &str, chars_max: usize) -> Result<(), Mistake> {
+    require!(!text.trim().is_empty(), field, "bad-empty");
+    require!(text.trim() == text, field, "bad-spaces", given = text);
+    require!(!text.chars().any(char::is_control), field, "bad-control");
+    require!(text.chars().count() <= chars_max, field, "bad-length", max = chars_max);
+    Ok(())
+}
+
+/// Whether typed text is safe to compare: not empty, not too long, no surrounding spaces and no control characters.
+pub fn is_plain(text: &str, chars_max: usize) -> bool {
+    check_text("", text, chars_max).is_ok()
+}
+
+pub fn check_code(field: &str, code: &ItemCode) -> Result<(), Mistake> {
+    require!(is_plain(&code.0, CODE_CHARS_MAX), field, "bad-item-code", given = code);
+    Ok(())
+}
+
+pub fn check_amount(field: &str, amount: Money, max: Money) -> Result<(), Mistake> {
+    require!((Money::ZERO..=max).contains(&amount), field, "bad-range", given = amount, min = 0, max = max);
+    Ok(())
+}
+
+pub fn check_range(field: &str, number: u32, range: RangeInclusive<u32>) -> Result<(), Mistake> {
+    require!(range.contains(&number), field, "bad-range", given = number, min = range.start(), max = range.end());
+    Ok(())
+}
+
+pub fn check_count(field: &str, count: usize, max: usize) -> Result<(), Mistake> {
+    require!(count <= max, field, "bad-count", given = count, max = max);
+    Ok(())
 }
 
 #[cfg(test)]
@@ -285,10 +310,10 @@ mod tests {
         Item::new(ItemCode("MILK".to_owned()), "Milk 1 l".to_owned(), Money::from_minor(8990), VatRate::None)
     }
 
-    fn refusal(change: impl FnOnce(&mut Item)) -> Option<String> {
+    fn refusal(change: impl FnOnce(&mut Item)) -> Option<Mistake> {
         let mut item = milk();
         change(&mut item);
-        check(&item).err().map(|bad| bad.to_string())
+        check(&item).err()
     }
 
     #[test]
@@ -304,16 +329,19 @@ mod tests {
     #[test]
     fn an_item_is_refused_with_the_field_and_the_reason() {
         assert_eq!(refusal(|_| ()), None);
-        assert_eq!(refusal(|item| item.code.0 = " ".to_owned()).as_deref(), Some("code: it is empty"));
+        assert_eq!(refusal(|item| item.code.0 = " ".to_owned()), Some(mistake!("code", "bad-empty")));
         assert_eq!(
-            refusal(|item| item.price = Money::from_minor(-1)).as_deref(),
-            Some("price: -0.01 is not between 0 and 1000000000.00")
+            refusal(|item| item.price = Money::from_minor(-1)),
+            Some(mistake!("price", "bad-range", given = "-0.01", min = 0, max = "1000000000.00"))
         );
         assert_eq!(
-            refusal(|item| item.barcodes = vec!["4600000000016".to_owned()]).as_deref(),
-            Some("barcodes: 4600000000016 has a wrong check digit: 5 is expected")
+            refusal(|item| item.barcodes = vec!["4600000000016".to_owned()]),
+            Some(mistake!("barcodes", "bad-check-digit", given = "4600000000016", expected = 5))
         );
-        assert_eq!(refusal(|item| item.plu = Some(0)).as_deref(), Some("plu: 0 is not a number that scales can use"));
-        assert_eq!(refusal(|item| item.min_age = Some(100)).as_deref(), Some("min_age: 100 years are more than 99"));
+        assert_eq!(refusal(|item| item.plu = Some(0)), Some(mistake!("plu", "bad-plu")));
+        assert_eq!(
+            refusal(|item| item.min_age = Some(100)),
+            Some(mistake!("min_age", "bad-years", given = 100, max = 99))
+        );
     }
 }

@@ -28,7 +28,7 @@ use crate::money::Money;
 use crate::quantity::Quantity;
 
 pub use burn::{BurnRefusal, BurnRule, burn_max, spread_burn};
-pub use check::{BadProgramme, check_all};
+pub use check::check_all;
 pub use earn::{BirthdayWindow, EarnRule, Give, Stacking, When, earn};
 pub use expiry::{Expiry, expires_on};
 pub use returned::{Clawback, Sold, TakenBack, put_back, settle, take_back};

@@ -3,6 +3,7 @@
 //! The state of a form is what a browser sends, names and texts; so a refused form is drawn again as it was filled in.
 
 use askama::Template;
+use domain::item::Mistake;
 use domain::money::Money;
 use serde_json::{Map, Value};
 
@@ -160,6 +161,11 @@ pub fn read(words: &Words, fields: &[Field], filled: &Filled) -> Result<Map<Stri
         object.insert(field.name.clone(), value);
     }
     Ok(object)
+}
+
+/// What is wrong with a value, without the name of its field.
+pub fn explain(words: &Words, mistake: &Mistake) -> String {
+    words.find_filled(mistake.key, &mistake.args).unwrap_or_else(|| mistake.key.to_owned())
 }
 
 /// Why a field cannot be used: the text that says it, and what was given.

@@ -48,34 +48,32 @@ impl Refusal {
         Refusal { status, code, text: text.into(), ..Refusal::default() }
     }
 
+    /// A refusal with a fixed text, which `kit.ftl` has under its code.
+    fn of_kit(status: StatusCode, code: &'static str, args: Vec<(&'static str, String)>) -> Refusal {
+        let refusal = Refusal { status, code, args, ..Refusal::default() };
+        Refusal { text: refusal.said(&Words::of_kit(Language::En)), ..refusal }
+    }
+
     pub fn sign_in_needed(request: &HttpRequest) -> Refusal {
         let next = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
-        let text = "Sign in first: this address needs a session or a token.";
-        Refusal { form: Form::SignIn, next, ..Refusal::new(StatusCode::UNAUTHORIZED, "OS-1001", text) }
+        Refusal { form: Form::SignIn, next, ..Refusal::of_kit(StatusCode::UNAUTHORIZED, "OS-1001", Vec::new()) }
     }
 
     pub fn right_missing(visitor: &Visitor, right: Right) -> Refusal {
-        let text =
-            format!("{} may not do this: the right \"{right}\" is missing. Ask an administrator for it.", visitor.name);
-        let args = vec![("name", visitor.name.clone()), ("right", right.to_string())];
-        Refusal { args, ..Refusal::new(StatusCode::FORBIDDEN, "OS-1002", text) }
+        let args = vec![("name", visitor.name.clone()), ("id", format!("{right:?}")), ("right", right.to_string())];
+        Refusal::of_kit(StatusCode::FORBIDDEN, "OS-1002", args)
     }
 
     pub fn wrong_password() -> Refusal {
-        Refusal::new(StatusCode::UNAUTHORIZED, "OS-1003", "The name or the password is wrong.")
+        Refusal::of_kit(StatusCode::UNAUTHORIZED, "OS-1003", Vec::new())
     }
 
     pub fn too_many_tries(wait_s: u64) -> Refusal {
-        let text = format!("Too many wrong passwords: wait {wait_s} s and try again.");
-        Refusal {
-            args: vec![("wait", wait_s.to_string())],
-            ..Refusal::new(StatusCode::TOO_MANY_REQUESTS, "OS-1004", text)
-        }
+        Refusal::of_kit(StatusCode::TOO_MANY_REQUESTS, "OS-1004", vec![("wait", wait_s.to_string())])
     }
 
     pub fn other_site() -> Refusal {
-        let text = "This request came from another site and was not carried out. Open the page here and try again.";
-        Refusal::new(StatusCode::FORBIDDEN, "OS-1005", text)
+        Refusal::of_kit(StatusCode::FORBIDDEN, "OS-1005", Vec::new())
     }
 
     /// What was sent cannot be used; the sentence says why.
@@ -103,8 +101,7 @@ impl Refusal {
     /// Something here failed. The cause is for the log, not for the visitor.
     pub fn failed(cause: impl fmt::Display) -> Refusal {
         tracing::error!(cause = %cause, "request failed");
-        let text = "Something failed here and was written to the log. Try again; if it stays, tell the operator.";
-        Refusal::new(StatusCode::INTERNAL_SERVER_ERROR, "OS-1201", text)
+        Refusal::of_kit(StatusCode::INTERNAL_SERVER_ERROR, "OS-1201", Vec::new())
     }
 
     /// Not now; the sentence says when.
@@ -120,11 +117,8 @@ impl Refusal {
         &self.text
     }
 
-    /// The sentence in the visitor's language: those of this kit are translated, those of rules stay as they are.
+    /// The sentence in the visitor's language: fixed texts are translated here, others by their callers.
     pub fn said(&self, words: &Words) -> String {
-        if words.language() == Language::En {
-            return self.text.clone();
-        }
         let key = self.key.map_or_else(|| format!("refusal-{}", self.code.to_lowercase()), str::to_owned);
         words.find_filled(&key, &self.args).unwrap_or_else(|| self.text.clone())
     }

@@ -1,6 +1,9 @@
 //! What the head office tells its tills about people, settings and single items: through pages, the API and
 //! commands.
 
+#[path = "tills/languages.rs"]
+mod languages;
+
 use std::path::Path;
 use std::process::Command;
 

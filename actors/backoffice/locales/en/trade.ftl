@@ -107,3 +107,9 @@ parked-document = Document
 parked-tries = Attempts
 parked-why = Why
 parked-none = Every document that arrived has been applied.
+
+## Wrong report arguments
+report-unknown = There is no report “{ $given }”: choose one of { $known }.
+report-not-a-day = “{ $given }” is not a day: write it as 2026-11-25.
+report-not-a-choice = This report cannot be made by “{ $given }”: choose one of { $known }.
+report-not-taken = This report takes no “{ $given }”.

@@ -112,3 +112,9 @@ parked-document = Документ
 parked-tries = Попытки
 parked-why = Причина
 parked-none = Все полученные документы проведены.
+
+## Неверные параметры отчёта
+report-unknown = Отчёта «{ $given }» нет. Есть такие: { $known }.
+report-not-a-day = «{ $given }» — не дата: укажите её как 2026-11-25.
+report-not-a-choice = Значение «{ $given }» не подходит для этого отчёта. Допустимы: { $known }.
+report-not-taken = У этого отчёта нет параметра «{ $given }».

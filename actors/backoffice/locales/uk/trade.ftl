@@ -112,3 +112,9 @@ parked-document = Документ
 parked-tries = Спроби
 parked-why = Причина
 parked-none = Усі отримані документи проведено.
+
+## Неправильні параметри звіту
+report-unknown = Звіту «{ $given }» немає. Є такі: { $known }.
+report-not-a-day = «{ $given }» — не дата: вкажіть її як 2026-11-25.
+report-not-a-choice = Значення «{ $given }» не підходить для цього звіту. Допустимі: { $known }.
+report-not-taken = Цей звіт не має параметра «{ $given }».

@@ -35,13 +35,12 @@ fn given(text: &str) -> Option<&str> {
     Some(text.trim()).filter(|text| !text.is_empty())
 }
 
-fn day(text: &str) -> Result<Option<NaiveDate>, Refusal> {
-    let wrong = |text: &str| Refusal::bad_request(format!("\"{text}\" is not a day: write it as 2026-11-25."));
-    given(text).map(|text| text.parse().map_err(|_| wrong(text))).transpose()
+fn day(text: &str) -> Result<Option<NaiveDate>, ReportError> {
+    given(text).map(|text| text.parse().map_err(|_| ReportError::NotADay(text.to_owned()))).transpose()
 }
 
 impl Query {
-    pub fn arguments(&self) -> Result<Arguments, Refusal> {
+    pub fn arguments(&self) -> Result<Arguments, ReportError> {
         Ok(Arguments {
             by: given(&self.by).map(str::to_owned),
             from: day(&self.from)?,
@@ -54,7 +53,7 @@ impl Query {
     /// The report as a file, or as data for a program.
     pub async fn export(self, database: &DatabaseConnection, name: &str) -> Result<HttpResponse, Refusal> {
         let report = reports::find(name).map_err(refused)?;
-        let made = report.run(database, &self.arguments()?).await.map_err(refused)?;
+        let made = report.run(database, &self.arguments().map_err(refused)?).await.map_err(refused)?;
         export::answer_beside(report.name, self.format, made).await
     }
 }
@@ -72,13 +71,22 @@ pub fn refused(error: ReportError) -> Refusal {
     }
 }
 
-/// The same for a page: errors that its form can cause are said in the visitor's language.
+/// The same for a page: wrong arguments are explained in the visitor's language.
 pub fn refused_in(words: &Words, error: ReportError) -> Refusal {
     Refusal::bad_request(match error {
         ReportError::DaysTurnedRound { from, to } => {
             words.with("report-days-turned-round", [("from", words.day(from).into()), ("to", words.day(to).into())])
         }
         ReportError::TooLong { rows_max } => words.with("report-too-long", [("rows", words.count(rows_max).into())]),
+        ReportError::NotADay(given) => words.with("report-not-a-day", [("given", given.into())]),
+        ReportError::NoSuchBy { by: given, known, .. } | ReportError::NoSuchValue { value: given, known, .. } => {
+            words.with("report-not-a-choice", [("given", given.into()), ("known", known.into())])
+        }
+        ReportError::NotBy { .. } => words.with("report-not-taken", [("given", "by".into())]),
+        ReportError::NoSuchChoice { name, .. } => words.with("report-not-taken", [("given", name.into())]),
+        ReportError::NoSuchReport { name, known } => {
+            return Refusal::not_found(words.with("report-unknown", [("given", name.into()), ("known", known.into())]));
+        }
         other => return refused(other),
     })
 }

@@ -15,7 +15,7 @@ use web::table::{Cell, Column, Table};
 use web::texts::Words;
 
 use super::Trade;
-use super::query::{self, last_days, link, refused, refused_in};
+use super::query::{self, last_days, link, refused_in};
 use crate::reports::{self, Arguments, Report};
 
 pub const PATH: &str = "/reports";
@@ -162,12 +162,13 @@ pub async fn page(
     name: Path<String>,
     query: Query<query::Query>,
 ) -> Result<HttpResponse, Refusal> {
+    let refused = |error| refused_in(&page.words, error);
     let (words, report) = (&page.words, reports::find(&name).map_err(refused)?);
-    let mut arguments = query.arguments()?;
+    let mut arguments = query.arguments().map_err(refused)?;
     if arguments.from.or(arguments.to).is_none() {
         arguments = last_days(arguments, DAYS_SHOWN, page.clock.now().date_naive());
     }
-    let made = report.run(&page.reader, &arguments).await.map_err(|error| refused_in(words, error))?;
+    let made = report.run(&page.reader, &arguments).await.map_err(refused)?;
     let elsewhere = Arguments { by: None, more: BTreeMap::new(), ..arguments.clone() };
     let choice = |each: &Report| Choice {
         label: title(words, each.name),

@@ -17,7 +17,7 @@ use web::table::Cell;
 use web::texts::{Language, Words};
 
 use super::Trade;
-use super::query::{self, last_days, link, refused, refused_in};
+use super::query::{self, last_days, link, refused_in};
 use super::reports::{Body, Choice, table};
 use crate::reports::Arguments;
 use crate::reports::sales::{SALES, names, newest_day};
@@ -37,14 +37,15 @@ pub fn link_to_store(store: &str, day: NaiveDate) -> String {
 }
 
 pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> Result<HttpResponse, Refusal> {
+    let refused = |error| refused_in(&page.words, error);
     let words = &page.words;
-    let mut arguments = query.arguments()?;
+    let mut arguments = query.arguments().map_err(refused)?;
     if arguments.from.or(arguments.to).is_none() {
         let newest = newest_day(&page.reader).await.map_err(refused)?;
         arguments = last_days(arguments, DAYS_SHOWN, newest.unwrap_or_else(|| page.clock.now().date_naive()));
     }
     let by = arguments.by.get_or_insert_with(|| SALES.by[0].to_owned()).clone();
-    let made = SALES.run(&page.reader, &arguments).await.map_err(|error| refused_in(words, error))?;
+    let made = SALES.run(&page.reader, &arguments).await.map_err(refused)?;
     let names = match by.as_str() {
         "product" => names(&page.reader, &arguments).await.map_err(refused)?,
         _ => BTreeMap::new(),

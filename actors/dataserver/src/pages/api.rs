@@ -13,23 +13,18 @@ use runtime::reference::SendError;
 use sea_orm::DbErr;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use web::page::{Ground, Page};
+use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
-use web::texts::{Language, Words};
 
 use super::changes::answered;
 use super::{Answer, Catalogue, imports};
 use crate::browse;
+use crate::invalid::english;
 use crate::requests::{ImportPhase, PublishError, Published, PutBarcodeRules, PutItems, RemoveItems};
 
 /// How long a machine waits for its import; a larger file goes on, and the machine asks for its state later.
 const IMPORT_WAITS: Duration = Duration::from_secs(60);
-
-/// Machines are always answered in English.
-fn english() -> Words {
-    Words::new(Catalogue::texts(), Language::En)
-}
 
 /// The answer of the publisher, as JSON either way.
 fn published(answer: Result<Result<Published, PublishError>, SendError>) -> Answer {

@@ -43,6 +43,7 @@ impl Changes {
 pub(super) fn answered<T>(words: &Words, answer: Result<Result<T, PublishError>, SendError>) -> Result<T, Refusal> {
     let busy = |error: SendError| Refusal::busy(words.with("catalogue-busy", [("why", error.to_string().into())]));
     answer.map_err(busy)?.map_err(|error| match error {
+        PublishError::Invalid(invalid) => Refusal::against_rules(invalid.said(words)),
         PublishError::Refused(text) => Refusal::against_rules(text),
         PublishError::TooMany { .. } => Refusal::too_large(error.to_string()),
         PublishError::Busy(file) => Refusal::busy(words.with("import-busy", [("file", file.into())])),

@@ -99,14 +99,14 @@ struct Body<'a> {
 
 #[derive(Template)]
 #[template(path = "import_progress.html")]
-struct Progress<'a> {
+struct Progress {
     /// The class of the sentence.
     tone: &'static str,
     sentence: String,
     addition: Option<String>,
     /// While it runs.
     percent: Option<u64>,
-    bad: &'a [String],
+    bad: Vec<String>,
     more_bad: Option<String>,
 }
 
@@ -132,7 +132,7 @@ fn fragments(words: &Words, view: &ImportView) -> Vec<Fragment> {
         sentence,
         addition,
         percent: view.phase.is_running().then_some(percent),
-        bad: &view.bad,
+        bad: view.bad.iter().map(|row| row.said(words)).collect(),
         more_bad: (more_bad > 0).then(|| words.with("import-more-bad", [("n", words.count(more_bad).into())])),
     };
     vec![Fragment { name: "import", html: progress.render().unwrap_or_default() }]

@@ -16,8 +16,8 @@ use web::texts::Words;
 use super::changes::answered;
 use super::edit::{self, Edit};
 use super::{Answer, Catalogue, catalogue, failed};
-use crate::browse;
 use crate::requests::{PutItems, RemoveItems};
+use crate::{browse, import};
 
 pub const PATH: &str = "/catalogue/edit";
 
@@ -53,6 +53,7 @@ fn to_form(item: &Item) -> Value {
 }
 
 fn from_form(words: &Words, mut form: Map<String, Value>) -> Result<Item, String> {
+    let unusable = |why: String| words.with("item-unusable", [("why", why.into())]);
     for field in FIELDS {
         match field.kind {
             item::Kind::Amounts(names) => {
@@ -64,16 +65,16 @@ fn from_form(words: &Words, mut form: Map<String, Value>) -> Result<Item, String
                 };
                 form.insert(field.name.to_owned(), value);
             }
-            item::Kind::Weight => {
-                if let Some(Value::String(weight)) = form.get_mut(field.name) {
-                    *weight = weight.replace(',', ".");
+            item::Kind::Weight | item::Kind::Vat | item::Kind::Hours => {
+                if let Some(Value::String(text)) = form.get(field.name) {
+                    let value = import::read(field.kind, text, true);
+                    form[field.name] = value.map_err(|mistake| unusable(forms::explain(words, &mistake)))?;
                 }
             }
             _ => (),
         }
     }
-    let unusable = |error: serde_json::Error| words.with("item-unusable", [("why", error.to_string().into())]);
-    serde_json::from_value(Value::Object(form)).map_err(unusable)
+    serde_json::from_value(Value::Object(form)).map_err(|error| unusable(error.to_string()))
 }
 
 #[derive(Debug, Default, Deserialize)]

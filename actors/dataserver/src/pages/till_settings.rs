@@ -101,8 +101,8 @@ fn place(store: &str) -> Result<Option<StoreId>, Refusal> {
     parsed.map_err(|error| Refusal::bad_request(format!("{error}.")))
 }
 
-fn known(section: &str) -> Result<SectionKind, Refusal> {
-    find(section).map_err(|error| Refusal::not_found(format!("{error}.")))
+fn known(words: &Words, section: &str) -> Result<SectionKind, Refusal> {
+    find(section).map_err(|error| Refusal::not_found(error.said(words) + "."))
 }
 
 /// Whose settings apply at a place.
@@ -172,11 +172,11 @@ async fn draw<R>(
 }
 
 pub async fn page(page: Page<ViewCatalogue, Catalogue>, section: Path<String>, asked: Query<Asked>) -> Answer {
-    draw(&page, known(&section)?, place(&asked.store)?.as_ref(), asked.saved, None).await
+    draw(&page, known(&page.words, &section)?, place(&asked.store)?.as_ref(), asked.saved, None).await
 }
 
 pub async fn save(page: Page<ChangeCatalogue, Catalogue>, section: Path<String>, form: Form<Filled>) -> Answer {
-    let (words, kind) = (&page.words, known(&section)?);
+    let (words, kind) = (&page.words, known(&page.words, &section)?);
     let store = place(forms::text(&form, "store"))?;
     let key = SettingsKey { section: kind.name.to_owned(), store: store.clone() };
     let done = if forms::text(&form, ACTION) == "remove" {

@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, HashMap};
 
 use domain::ids::OperatorNumber;
+use domain::mistake;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{OPERATORS, Operator};
 use runtime::actor::{Handle, Scope};
 
 use super::{CataloguePublisher, Change, limit, not_stored};
+use crate::invalid::Invalid;
 use crate::requests::{NewOperator, OPERATORS_MAX, PublishError, Published, PutOperators, ROWS_MAX, RemoveOperators};
 use crate::{pin, rows, rules};
 
@@ -56,8 +58,8 @@ impl CataloguePublisher {
             if let Some(holder) = holders.insert(card, number) {
                 let is_new = |number: &OperatorNumber| news.iter().any(|new| new.number == *number);
                 let (refused, holder) = if is_new(number) { (number, holder) } else { (holder, number) };
-                let sentence = format!("operator \"{refused}\", card: operator \"{holder}\" has this card already");
-                return Err(PublishError::Refused(sentence));
+                let taken = mistake!("card", "bad-card-taken", other = holder);
+                return Err(Invalid::Operator(refused.clone(), taken).into());
             }
         }
         Ok(())
@@ -71,9 +73,7 @@ fn hashed(new: NewOperator, old: Option<Operator>) -> Result<Operator, PublishEr
         (Some(pin), Some(old_hash)) if pin::verify(&pin, &old_hash) => old_hash,
         (Some(pin), _) => pin::hash(&pin).map_err(|error| PublishError::Refused(error.to_string()))?,
         (None, Some(old_hash)) => old_hash,
-        (None, None) => {
-            return Err(PublishError::Refused(format!("operator \"{}\" is new and needs a PIN", new.number)));
-        }
+        (None, None) => return Err(Invalid::Other(mistake!("", "bad-no-pin", given = new.number)).into()),
     };
     let card_hash = match new.card.as_deref() {
         None => old_card.flatten(),

@@ -9,6 +9,7 @@ use runtime::reference::SendError;
 
 use super::{CataloguePublisher, Change, ITEMS};
 use crate::import::ItemRows;
+use crate::invalid::Invalid;
 use crate::requests::{ImportItems, ImportPhase, ImportView, PublishError};
 
 /// Rows of one turn of an import: a few hundredths of a second of the database's writer.
@@ -41,8 +42,7 @@ impl Handle<ImportItems> for CataloguePublisher {
         if let Some(running) = &self.import {
             return Err(PublishError::Busy(running.view.name.clone()));
         }
-        let rows =
-            ItemRows::open(&message.file, &message.name).map_err(|error| PublishError::Refused(error.to_string()))?;
+        let rows = ItemRows::open(&message.file, &message.name)?;
         let view = ImportView {
             name: message.name,
             phase: ImportPhase::Checking,
@@ -92,15 +92,14 @@ impl CataloguePublisher {
         let mut good = Vec::new();
         let mut at_end = false;
         for _ in 0..IMPORT_TURN_ROWS {
-            let row = import.rows.next_row().map_err(|error| PublishError::Refused(error.to_string()))?;
-            let Some(row) = row else {
+            let Some(row) = import.rows.next_row()? else {
                 at_end = true;
                 break;
             };
             import.view.rows += 1;
             match (row, import.view.phase) {
                 (Ok(item), ImportPhase::Applying) => good.push(item),
-                (Err(bad), ImportPhase::Checking) => import.view.refuse(bad.to_string()),
+                (Err(bad), ImportPhase::Checking) => import.view.refuse(bad),
                 _ => (),
             }
         }
@@ -118,7 +117,7 @@ impl CataloguePublisher {
 }
 
 impl ImportView {
-    fn refuse(&mut self, bad: String) {
+    fn refuse(&mut self, bad: Invalid) {
         self.bad_rows += 1;
         if self.bad.len() < BAD_ROWS_KEPT_MAX {
             self.bad.push(bad);
@@ -133,7 +132,7 @@ impl Import {
         } else if self.view.bad_rows > 0 && !self.skip_bad {
             self.view.phase = ImportPhase::Refused;
         } else {
-            self.rows.rewind().map_err(|error| PublishError::Refused(error.to_string()))?;
+            self.rows.rewind()?;
             self.view =
                 ImportView { phase: ImportPhase::Applying, rows: 0, bytes_done: 0, ..std::mem::take(&mut self.view) };
         }

@@ -1,14 +1,12 @@
 //! What each section may say. Limits are generous: they keep out mistakes, not opinions.
 
-use domain::item::CODE_CHARS_MAX;
-use domain::limits::{AMOUNT_MAX, ensure, ensure_amount, ensure_count};
-use domain::loyalty;
+use domain::item::{Mistake, check_amount, check_code, check_count, check_range, is_plain};
+use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::word::word_of;
+use domain::{loyalty, require};
 use messages::codec::to_body;
 use messages::v1::settings::{Bindings, CashRules, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, TaxRules};
-
-use crate::rules::plain;
 
 /// Nobody rounds a receipt to more than a banknote.
 const ROUND_TO_MAX: Money = Money::from_minor(10_000);
@@ -38,83 +36,57 @@ const HUNDREDTHS_MAX: u32 = 10_000;
 const LOYALTY_BYTES_MAX: usize = 500_000;
 
 pub(super) trait Check {
-    /// Return a sentence about the first thing that is not allowed.
-    fn check(&self) -> Result<(), String>;
+    /// Return the first mistake found.
+    fn check(&self) -> Result<(), Mistake>;
 }
 
 impl Check for Roles {
-    fn check(&self) -> Result<(), String> {
+    fn check(&self) -> Result<(), Mistake> {
         for (role, permissions) in &self.roles {
             let of = |field| format!("{}.{field}", word_of(role));
             let hundredths = permissions.discount_hundredths_max;
-            ensure(hundredths <= HUNDREDTHS_MAX, || {
-                let field = of("discount_hundredths_max");
-                format!("{field}: {hundredths} hundredths of a per cent are more than {HUNDREDTHS_MAX}")
-            })?;
-            ensure_amount(&of("voids_max"), permissions.voids_max, AMOUNT_MAX)?;
-            ensure_amount(&of("returns_without_receipt_max"), permissions.returns_without_receipt_max, AMOUNT_MAX)?;
+            require!(hundredths <= HUNDREDTHS_MAX, of("discount_hundredths_max"), "bad-percent", given = hundredths);
+            check_amount(&of("voids_max"), permissions.voids_max, AMOUNT_MAX)?;
+            check_amount(&of("returns_without_receipt_max"), permissions.returns_without_receipt_max, AMOUNT_MAX)?;
         }
         Ok(())
     }
 }
 
 impl Check for CashRules {
-    fn check(&self) -> Result<(), String> {
-        ensure_amount("round_to", self.round_to, ROUND_TO_MAX)?;
-        ensure_amount("difference_max", self.difference_max, AMOUNT_MAX)?;
-        ensure_count("denominations", self.denominations.len(), DENOMINATIONS_MAX)?;
+    fn check(&self) -> Result<(), Mistake> {
+        check_amount("round_to", self.round_to, ROUND_TO_MAX)?;
+        check_amount("difference_max", self.difference_max, AMOUNT_MAX)?;
+        check_count("denominations", self.denominations.len(), DENOMINATIONS_MAX)?;
         for worth in &self.denominations {
-            ensure(worth.is_positive() && *worth <= AMOUNT_MAX, || {
-                format!("denominations: {worth} is not the value of a banknote or coin")
-            })?;
+            require!(worth.is_positive() && *worth <= AMOUNT_MAX, "denominations", "bad-denomination", given = worth);
         }
         for pair in self.denominations.windows(2) {
-            ensure(pair[0] > pair[1], || {
-                format!(
-                    "denominations: {} comes before {}, but the largest comes first and none twice",
-                    pair[0], pair[1]
-                )
-            })?;
+            require!(pair[0] > pair[1], "denominations", "bad-denomination-order", given = pair[0], other = pair[1]);
         }
         Ok(())
     }
 }
 
 impl Check for QuickKeys {
-    fn check(&self) -> Result<(), String> {
-        ensure_count("keys", self.keys.len(), QUICK_KEYS_MAX)?;
+    fn check(&self) -> Result<(), Mistake> {
+        check_count("keys", self.keys.len(), QUICK_KEYS_MAX)?;
         for key in &self.keys {
-            ensure(plain(&key.item.0, CODE_CHARS_MAX), || {
-                format!("keys: \"{}\" cannot be the code of an item", key.item)
-            })?;
-            ensure(plain(&key.label, LABEL_CHARS_MAX), || {
-                let (item, label) = (&key.item, &key.label);
-                format!(
-                    "keys: the label \"{label}\" of {item} cannot be used: 1 to {LABEL_CHARS_MAX} characters without \
-                     spaces at the ends are expected"
-                )
-            })?;
+            check_code("keys", &key.item)?;
+            let fits = is_plain(&key.label, LABEL_CHARS_MAX);
+            require!(fits, "keys", "bad-label", given = key.label, item = key.item, max = LABEL_CHARS_MAX);
         }
         Ok(())
     }
 }
 
 impl Check for Bindings {
-    fn check(&self) -> Result<(), String> {
-        ensure_count("bindings", self.bindings.len(), BINDINGS_MAX)?;
+    fn check(&self) -> Result<(), Mistake> {
+        check_count("bindings", self.bindings.len(), BINDINGS_MAX)?;
         for (key, action) in &self.bindings {
-            ensure(plain(key, KEY_CHARS_MAX), || {
-                format!(
-                    "bindings: \"{key}\" cannot be a key or word: 1 to {KEY_CHARS_MAX} characters without spaces at the \
-                     ends are expected"
-                )
-            })?;
-            ensure(plain(action, ACTION_CHARS_MAX), || {
-                format!(
-                    "bindings: \"{action}\" of \"{key}\" cannot be the name of an action: 1 to {ACTION_CHARS_MAX} \
-                     characters without spaces at the ends are expected"
-                )
-            })?;
+            require!(is_plain(key, KEY_CHARS_MAX), "bindings", "bad-key", given = key, max = KEY_CHARS_MAX);
+            let fits = is_plain(action, ACTION_CHARS_MAX);
+            require!(fits, "bindings", "bad-action", given = action, key = key, max = ACTION_CHARS_MAX);
         }
         Ok(())
     }
@@ -122,56 +94,48 @@ impl Check for Bindings {
 
 impl Check for TaxRules {
     /// Its types leave nothing to check.
-    fn check(&self) -> Result<(), String> {
+    fn check(&self) -> Result<(), Mistake> {
         Ok(())
     }
 }
 
 impl Check for ReceiptText {
-    fn check(&self) -> Result<(), String> {
-        ensure(COLUMNS.contains(&self.columns), || {
-            format!("columns: {} is not between {} and {}", self.columns, COLUMNS.start(), COLUMNS.end())
-        })?;
-        ensure(LANGUAGES.contains(&self.language.as_str()), || {
-            format!("language: \"{}\" is not supported: en, ru or uk is expected", self.language)
-        })?;
+    fn check(&self) -> Result<(), Mistake> {
+        check_range("columns", self.columns, COLUMNS)?;
+        require!(LANGUAGES.contains(&self.language.as_str()), "language", "bad-language", given = self.language);
         let Some(template) = &self.template else { return Ok(()) };
-        ensure(!template.trim().is_empty(), || "template: it is empty; leave it out for the built-in one".to_owned())?;
-        ensure(template.len() <= TEMPLATE_BYTES_MAX, || {
-            format!("template: {} bytes are more than the {TEMPLATE_BYTES_MAX} allowed", template.len())
-        })?;
+        require!(!template.trim().is_empty(), "template", "bad-template-empty");
+        let bytes = template.len();
+        require!(bytes <= TEMPLATE_BYTES_MAX, "template", "bad-bytes", given = bytes, max = TEMPLATE_BYTES_MAX);
         // A printer obeys control characters: none of them comes from a form.
-        ensure(!template.chars().any(|c| c.is_control() && !matches!(c, '\n' | '\r' | '\t')), || {
-            "template: it has a control character other than a line break or a tab".to_owned()
-        })
+        let has_control = template.chars().any(|c| c.is_control() && !matches!(c, '\n' | '\r' | '\t'));
+        require!(!has_control, "template", "bad-template-control");
+        Ok(())
     }
 }
 
 impl Check for SaleRules {
-    fn check(&self) -> Result<(), String> {
+    fn check(&self) -> Result<(), Mistake> {
         let (hours, days) = (self.marks_unchecked_hours_max, self.return_days_max);
-        ensure(hours <= HOURS_MAX, || format!("marks_unchecked_hours_max: {hours} hours are more than {HOURS_MAX}"))?;
-        ensure(days <= DAYS_MAX, || format!("return_days_max: {days} days are more than {DAYS_MAX}"))
+        require!(hours <= HOURS_MAX, "marks_unchecked_hours_max", "bad-hours", given = hours, max = HOURS_MAX);
+        require!(days <= DAYS_MAX, "return_days_max", "bad-days", given = days, max = DAYS_MAX);
+        Ok(())
     }
 }
 
 impl Check for Loyalty {
-    fn check(&self) -> Result<(), String> {
+    fn check(&self) -> Result<(), Mistake> {
         let bytes = to_body(self).len();
-        ensure(bytes <= LOYALTY_BYTES_MAX, || {
-            format!(
-                "programmes: {bytes} bytes are more than the {LOYALTY_BYTES_MAX} allowed: name groups instead of goods"
-            )
-        })?;
-        loyalty::check_all(&self.programmes).map_err(|bad| format!("programmes: {bad}"))?;
-        self.gift.check().map_err(|why| format!("gift.{why}"))?;
+        require!(bytes <= LOYALTY_BYTES_MAX, "programmes", "bad-loyalty-size", given = bytes, max = LOYALTY_BYTES_MAX);
+        loyalty::check_all(&self.programmes).map_err(|mistake| mistake.within("programmes", ": "))?;
+        self.gift.check().map_err(|mistake| mistake.within("gift", "."))?;
         let limits = &self.cashier;
         for (field, most) in [
             ("cashier.by_hand_day_max", limits.by_hand_day_max),
             ("cashier.put_back_day_max", limits.put_back_day_max),
             ("cashier.gift_load_day_max", limits.gift_load_day_max),
         ] {
-            ensure_amount(field, most.unwrap_or(Money::ZERO), AMOUNT_MAX)?;
+            check_amount(field, most.unwrap_or(Money::ZERO), AMOUNT_MAX)?;
         }
         Ok(())
     }

@@ -2,13 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use domain::ids::ItemCode;
-use domain::item::{CODE_CHARS_MAX, GROUP_CHARS_MAX};
-use domain::limits::{ensure, ensure_count};
+use domain::item::{GROUP_CHARS_MAX, Mistake, check_code, check_count, is_plain};
+use domain::require;
 use messages::v1::scales::{ScaleDepartment, Scales};
 
 use super::checks::Check;
-use crate::rules::plain;
 
 /// Departments of one shop; no shop has more counters.
 const DEPARTMENTS_MAX: usize = 100;
@@ -22,59 +20,48 @@ const KEYS_MAX: usize = 1_000;
 const PREFIX_MAX: u8 = 99;
 
 impl Check for Scales {
-    fn check(&self) -> Result<(), String> {
-        ensure_count("departments", self.departments.len(), DEPARTMENTS_MAX)?;
+    fn check(&self) -> Result<(), Mistake> {
+        check_count("departments", self.departments.len(), DEPARTMENTS_MAX)?;
         let mut names = BTreeSet::new();
         for department in &self.departments {
             let name = &department.name;
-            ensure(name.is_empty() || plain(name, NAME_CHARS_MAX), || {
-                format!(
-                    "departments: \"{name}\" cannot be a name: at most {NAME_CHARS_MAX} characters without spaces at the ends are expected"
-                )
-            })?;
-            ensure(names.insert(name), || format!("departments: \"{name}\" is there twice"))?;
-            department.check().map_err(|why| format!("departments.\"{name}\".{why}"))?;
+            let fits = name.is_empty() || is_plain(name, NAME_CHARS_MAX);
+            require!(fits, "departments", "bad-department", given = name, max = NAME_CHARS_MAX);
+            require!(names.insert(name), "departments", "bad-name-twice", given = name);
+            department.check().map_err(|mistake| mistake.within(&format!("departments.\"{name}\""), "."))?;
         }
         Ok(())
     }
 }
 
 impl Check for ScaleDepartment {
-    fn check(&self) -> Result<(), String> {
-        ensure_count("groups", self.groups.len(), ROWS_MAX)?;
+    fn check(&self) -> Result<(), Mistake> {
+        check_count("groups", self.groups.len(), ROWS_MAX)?;
         for group in &self.groups {
-            ensure(plain(group, GROUP_CHARS_MAX), || format!("groups: \"{group}\" cannot be a group of goods"))?;
+            require!(is_plain(group, GROUP_CHARS_MAX), "groups", "bad-group", given = group);
         }
-        ensure_count("items", self.items.len(), ROWS_MAX)?;
-        self.items.iter().try_for_each(|item| is_code("items", item))?;
+        check_count("items", self.items.len(), ROWS_MAX)?;
+        self.items.iter().try_for_each(|item| check_code("items", item))?;
         for (field, prefix) in [("weight_prefix", self.weight_prefix), ("piece_prefix", self.piece_prefix)] {
-            ensure(prefix <= PREFIX_MAX, || format!("{field}: {prefix} has more than two digits"))?;
+            require!(prefix <= PREFIX_MAX, field, "bad-scale-prefix", given = prefix);
         }
-        ensure(self.weight_prefix != self.piece_prefix, || {
-            format!(
-                "piece_prefix: {:02} is that of weighed goods too, and tills could not tell them apart",
-                self.piece_prefix
-            )
-        })?;
-        ensure_count("numbers", self.numbers.len(), ROWS_MAX)?;
+        let prefix = self.piece_prefix;
+        require!(prefix != self.weight_prefix, "piece_prefix", "bad-same-prefix", given = format!("{prefix:02}"));
+        check_count("numbers", self.numbers.len(), ROWS_MAX)?;
         let (mut plus, mut items) = (BTreeSet::new(), BTreeSet::new());
         for number in &self.numbers {
-            is_code("numbers", &number.item)?;
-            ensure(number.plu > 0, || "numbers: 0 is not a number that scales can use".to_owned())?;
-            ensure(plus.insert(number.plu), || format!("numbers: {} is there twice", number.plu))?;
-            ensure(items.insert(&number.item), || format!("numbers: the item {} is there twice", number.item))?;
+            check_code("numbers", &number.item)?;
+            require!(number.plu > 0, "numbers", "bad-plu");
+            require!(plus.insert(number.plu), "numbers", "bad-number-twice", given = number.plu);
+            require!(items.insert(&number.item), "numbers", "bad-item-twice", given = number.item);
         }
-        ensure_count("hot_keys", self.hot_keys.len(), KEYS_MAX)?;
+        check_count("hot_keys", self.hot_keys.len(), KEYS_MAX)?;
         let mut keys = BTreeSet::new();
         for key in &self.hot_keys {
-            is_code("hot_keys", &key.item)?;
-            ensure(key.key > 0, || "hot_keys: keys are counted from 1".to_owned())?;
-            ensure(keys.insert(key.key), || format!("hot_keys: the key {} is there twice", key.key))?;
+            check_code("hot_keys", &key.item)?;
+            require!(key.key > 0, "hot_keys", "bad-hot-key");
+            require!(keys.insert(key.key), "hot_keys", "bad-hot-key-twice", given = key.key);
         }
         Ok(())
     }
-}
-
-fn is_code(field: &str, code: &ItemCode) -> Result<(), String> {
-    ensure(plain(&code.0, CODE_CHARS_MAX), || format!("{field}: \"{code}\" cannot be the code of an item"))
 }

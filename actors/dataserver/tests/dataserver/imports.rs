@@ -67,7 +67,7 @@ async fn a_bad_row_is_named_by_line_column_and_reason() {
     at_hq(async |hq| {
         let view = hq.import(BAD_FILE, false).await;
         assert_eq!(
-            view.bad,
+            view.bad.iter().map(ToString::to_string).collect::<Vec<_>>(),
             [
                 "items.csv:3 code: it is empty",
                 "items.csv:4 price: \"1.005\" is not an amount of money: digits with at most two decimals are expected",
@@ -167,7 +167,7 @@ async fn a_file_says_when_and_how_an_item_is_sold() {
         let bad = "code,name,price,vat,no_sale,open_price_from,open_price_to,deposit,tare\n\
                    A,A,1,22,late,,,,\nB,B,1,22,,1,,,\nC,C,1,22,,2,1,,\nD,D,1,22,,,,D,\nE,E,1,22,,,,,much\n";
         assert_eq!(
-            hq.import(bad.as_bytes(), false).await.bad,
+            hq.import(bad.as_bytes(), false).await.bad.iter().map(ToString::to_string).collect::<Vec<_>>(),
             [
                 "items.csv:2 no_sale: \"late\" are not hours of a day: two times such as 22:00-08:00 are expected",
                 "items.csv:3 open_price_to: it is empty, but open_price_from is not",

@@ -5,6 +5,7 @@
 mod imports;
 mod items;
 mod operators;
+mod texts;
 mod till_settings;
 
 use std::path::PathBuf;

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, NaiveTime, Weekday};
 use domain::ids::ItemCode;
+use domain::item::Mistake;
 use domain::loyalty::{
     Award, BirthdayWindow, BurnRefusal, BurnRule, Campaign, EarnRule, Expiry, Facts, Give, Given, Goods, Line,
     Programme, Sold, Stacking, Tier, When, burn_max, check_all, earn, expires_on, programme_on, spread_burn, take_back,
 };
+use domain::mistake;
 use domain::money::Money;
 use domain::quantity::Quantity;
 
@@ -306,45 +308,40 @@ fn the_business_day_says_which_version_counts() {
     assert_eq!([name("2025-12-31"), name("2026-06-30"), name("2026-07-01")], [None, Some("Points"), Some("New")]);
     assert_eq!(programme_on(&both, 2, day("2026-07-01")), None);
     let overlap = [old, Programme { until: Some(day("2026-12-31")), from: day("2026-06-30"), ..new }];
-    let sentence = "New: its days overlap with those of \"Points\", which has the same asset 1";
-    assert_eq!(check_all(&overlap).unwrap_err().to_string(), sentence);
+    assert_eq!(check_all(&overlap), Err(mistake!("New", "bad-overlap", other = "Points", asset = 1)));
 }
 
 #[test]
-fn nonsense_is_refused_in_a_sentence() {
-    let check = |change: fn(&mut Programme), sentence: &str| {
+fn nonsense_is_refused_with_the_field_and_the_reason() {
+    let check = |change: fn(&mut Programme), mistake: Mistake| {
         let mut programme = programme(vec![a_tenth()]);
         change(&mut programme);
-        assert_eq!(programme.check().unwrap_err().to_string(), sentence);
+        assert_eq!(programme.check(), Err(mistake));
     };
-    check(|programme| programme.asset = 0, "Points: asset: 0 is not the number of points");
-    check(|programme| programme.decimals = 3, "Points: decimals: 3 is more than 2");
-    check(|programme| programme.burn.worth = Money::ZERO, "Points: burn.worth: a point must be worth something");
+    check(|programme| programme.asset = 0, mistake!("Points: asset", "bad-asset"));
+    check(|programme| programme.decimals = 3, mistake!("Points: decimals", "bad-above", given = 3, max = 2));
+    check(|programme| programme.burn.worth = Money::ZERO, mistake!("Points: burn.worth", "bad-worth"));
     check(
         |programme| programme.until = Some(day("2025-01-01")),
-        "Points: until: 2025-01-01 is before 2026-01-01, its first day",
+        mistake!("Points: until", "bad-until", until = "2025-01-01", from = "2026-01-01"),
     );
-    check(
-        |programme| programme.earn[0].campaign = 9,
-        "Points, \"a tenth\": campaign 9 is not in the list of campaigns",
-    );
-    check(|programme| programme.earn.push(a_tenth()), "Points, \"a tenth\": another rule has the same name");
+    check(|programme| programme.earn[0].campaign = 9, mistake!("Points, \"a tenth\"", "bad-campaign", given = 9));
+    check(|programme| programme.earn.push(a_tenth()), mistake!("Points, \"a tenth\"", "bad-rule-twice"));
     check(
         |programme| programme.earn[0].give = Give::PerStep { step: Money::ZERO, points: money("1") },
-        "Points, \"a tenth\": step: 0.00 is not above 0",
+        mistake!("Points, \"a tenth\": step", "bad-not-positive", given = "0.00"),
     );
     check(
         |programme| programme.earn[0].when.tiers.push("Gold".to_owned()),
-        "Points, \"a tenth\": when.tiers: there is no tier \"Gold\"",
+        mistake!("Points, \"a tenth\": when.tiers", "bad-tier", given = "Gold"),
     );
     check(
         |programme| programme.earn[0].give = Give::Referral { points: money("1") },
-        "Points, \"a tenth\": when.first_purchase: a customer is referred once, so a referral counts for the first \
-         purchase only",
+        mistake!("Points, \"a tenth\": when.first_purchase", "bad-referral"),
     );
     check(
         |programme| programme.expiry = Expiry::CalendarDay { month: 2, day: 30 },
-        "Points: expiry: there is no day 30 of month 2",
+        mistake!("Points: expiry", "bad-date", day = 30, month = 2),
     );
 }
 

@@ -1,12 +1,14 @@
 //! The sections as forms: which fields each has, and how its JSON lies in them.
 
+use domain::item;
 use domain::rights::Right;
 use messages::v1::catalogue::Role;
 use messages::v1::settings::Roles;
 use serde_json::{Map, Value, json};
-use web::forms::{Field, Kind, choice};
+use web::forms::{Field, Kind, choice, explain};
 use web::texts::Words;
 
+use crate::import;
 use crate::pages::edit::{choices, field};
 
 /// The roles of people at the tills, by their names in JSON.
@@ -129,6 +131,11 @@ pub fn from_form(words: &Words, section: &str, form: Map<String, Value>) -> Resu
             let text = form.get("json").and_then(Value::as_str).unwrap_or_default();
             serde_json::from_str(text)
                 .map_err(|error| words.with("section-bad-json", [("why", error.to_string().into())]))
+        }
+        "tax" => {
+            let rate = form.get("default_vat").and_then(Value::as_str).unwrap_or_default();
+            import::read(item::Kind::Vat, rate, false).map_err(|mistake| explain(words, &mistake))?;
+            Ok(Value::Object(form))
         }
         _ => Ok(Value::Object(form)),
     }
