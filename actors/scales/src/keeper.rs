@@ -25,7 +25,7 @@ use crate::goods::Goods;
 use crate::plan;
 use crate::reconciler::{Compared, Known, Note, Outcome, Reconciler, Step};
 use crate::records::Records;
-use crate::requests::{Command, Do, ReadBack, Shelf, ShowShelf, TOTALS_MAX, Totals};
+use crate::requests::{Command, Do, NotDone, ReadBack, Shelf, ShowShelf, TOTALS_MAX, Totals};
 use crate::view::{Board, Phase, ScaleView};
 
 /// Articles in the first batch; later batches are as large as fits into a second.
@@ -355,22 +355,20 @@ impl Handle<Turn> for ScaleKeeper {
 }
 
 impl Handle<Do> for ScaleKeeper {
-    async fn handle(&mut self, message: Do, _: &Scope<ScaleKeeper>) -> Result<(), String> {
+    async fn handle(&mut self, message: Do, _: &Scope<ScaleKeeper>) -> Result<(), NotDone> {
         tracing::info!(scale = %self.settings.name, command = ?message.command, "a person asks");
         let notes = match message.command {
             Command::Load => self.reconciler.load(),
             Command::WriteAll => self.reconciler.write_all(),
             Command::Check => self.reconciler.check(self.ports.clock.now_ms()),
             Command::Clear => self.reconciler.clear(),
+            Command::SetTime if !self.abilities.time => return Err(NotDone::NoClock),
             Command::SetTime => {
-                if !self.abilities.time {
-                    return Err("The clock of this scale cannot be set from here.".to_owned());
-                }
                 self.reconciler.set_time();
                 Vec::new()
             }
         };
-        self.note(notes).await.map_err(|error| error.to_string())?;
+        self.note(notes).await.map_err(NotDone::NotSaved)?;
         self.show();
         self.poke.notify_one();
         Ok(())

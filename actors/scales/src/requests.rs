@@ -37,9 +37,15 @@ impl Command {
 
 /// Sender: pages, operators. Answer: it is noted and will be done; how it went is in the view. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Result<(), String>")]
+#[rtype(result = "Result<(), NotDone>")]
 pub struct Do {
     pub command: Command,
+}
+
+#[derive(Debug)]
+pub enum NotDone {
+    NoClock,
+    NotSaved(sea_orm::DbErr),
 }
 
 /// What is in the memory of the scale at this number now, beside what its protocol keeps of what should be there?

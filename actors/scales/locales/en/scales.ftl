@@ -83,6 +83,7 @@ do-write-all = Write everything again
 do-set-time = Set the clock
 do-clear = Remove everything
 do-clear-sure = All goods are removed from the scale, and nothing can be weighed on it until it is loaded again. Are you sure?
+scale-no-clock = The clock of this scale cannot be set from here.
 do-unknown = “{ $given }” is not a scale command.
 done-load = Noted: what is missing is sent now.
 done-check = Noted: it is checked article by article.
@@ -139,6 +140,7 @@ left-out-prefix-digits = the barcode prefix must have two digits
 ## An article of a scale
 article-unknown = Nothing should be at number { $plu } of scale { $name }.
 article-caption = The article
+article-store = Store { $store }
 article-unit = Sold by
 article-kilogram = kilogram
 article-piece = piece

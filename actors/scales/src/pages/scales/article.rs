@@ -124,7 +124,7 @@ pub async fn label(page: Page<ViewStores, Shelves>, path: Path<(String, u32)>) -
         quantity,
         packed_on: page.clock.now().date_naive(),
         barcode: &barcode,
-        shop: &format!("Store {}", page.store),
+        shop: &page.words.with("article-store", [("store", page.store.to_string().into())]),
     };
     Ok(HttpResponse::Ok().insert_header((header::CONTENT_TYPE, "image/svg+xml")).body(picture::svg(&label)))
 }

@@ -15,7 +15,7 @@ use web::texts::Words;
 use super::{PATH, last_failure, reasons, state};
 use crate::keeper::ScaleKeeper;
 use crate::pages::{Shelves, busy, part};
-use crate::requests::{Command, Do, Shelf, ShowShelf, Totals};
+use crate::requests::{Command, Do, NotDone, Shelf, ShowShelf, Totals};
 use crate::view::ScaleView;
 
 /// Most articles on one page of goods.
@@ -131,10 +131,12 @@ pub async fn act(
     let given = forms::text(&form, forms::ACTION);
     let command = Command::named(given)
         .ok_or_else(|| Refusal::bad_request(page.words.with("do-unknown", [("given", given.into())])))?;
-    match keeper(&page, &name)?.reference().ask(Do { command }).await.map_err(busy(&page.words))? {
-        Ok(()) => Ok(seen_at(&format!("{PATH}/{name}?done={given}"))),
-        Err(sentence) => draw(&page, &name, Told::refused(Refusal::against_rules(sentence), Filled::new())).await,
-    }
+    let sentence = match keeper(&page, &name)?.reference().ask(Do { command }).await.map_err(busy(&page.words))? {
+        Ok(()) => return Ok(seen_at(&format!("{PATH}/{name}?done={given}"))),
+        Err(NotDone::NoClock) => page.say("scale-no-clock"),
+        Err(NotDone::NotSaved(error)) => error.to_string(),
+    };
+    draw(&page, &name, Told::refused(Refusal::against_rules(sentence), Filled::new())).await
 }
 
 #[derive(Debug, Default, Deserialize)]
