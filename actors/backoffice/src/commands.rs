@@ -16,7 +16,8 @@ pub enum TradeCommand {
     /// Recompute the sums of reports from the receipts, and correct what differs.
     Rebuild(rebuild::Rebuild),
     /// Manage who may sign in to the pages.
-    User(users::User),
+    #[command(subcommand)]
+    User(users::What),
 }
 
 impl Run for TradeCommand {

@@ -180,13 +180,7 @@ impl Handle<Look> for TradeWatch {
         match look(&self.ports.database, &self.ports.clock, &mut self.today, links).await {
             Ok(now) => {
                 self.last_error = None;
-                self.ports.view.send_if_modified(|seen| {
-                    let is_new = **seen != now;
-                    if is_new {
-                        *seen = Arc::new(now);
-                    }
-                    is_new
-                });
+                self.ports.view.send_if_modified(|seen| std::mem::replace(seen, Arc::new(now)) != *seen);
             }
             Err(error) => {
                 tracing::warn!(error = %error, "the trade could not be looked at");

@@ -1,7 +1,6 @@
 //! Looking into the catalogue of the head office, page by page, for people.
 
 use domain::ids::StoreId;
-use link::datasets;
 use messages::codec::from_body;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
@@ -78,7 +77,7 @@ pub async fn item(db: &DatabaseConnection, code: &str) -> Result<Option<Item>, D
 
 /// The in-store barcode rules; a shop has a handful.
 pub async fn barcode_rules(db: &DatabaseConnection) -> Result<Vec<BarcodeRule>, DbErr> {
-    all(db, BARCODE_RULES).await
+    rows_after(db, BARCODE_RULES, "", None, PAGE_ROWS_MAX as u64).await?.iter().map(body).collect()
 }
 
 /// Operators by number, a page after the number `after`.
@@ -112,15 +111,6 @@ pub async fn till_section(
             .map_err(|error| DbErr::Custom(format!("row \"{}\" of {}: {error}", row.key, row.dataset)))
     };
     row.filter(|row| !row.deleted).map(read).transpose()
-}
-
-/// The version of a dataset, to show what is published.
-pub async fn version(db: &DatabaseConnection, dataset: &str) -> Result<u64, DbErr> {
-    datasets::version(db, dataset).await
-}
-
-async fn all<T: DeserializeOwned>(db: &DatabaseConnection, dataset: &str) -> Result<Vec<T>, DbErr> {
-    rows_after(db, dataset, "", None, PAGE_ROWS_MAX as u64).await?.iter().map(body).collect()
 }
 
 async fn rows_after(

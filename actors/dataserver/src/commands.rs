@@ -21,11 +21,14 @@ use crate::tree;
 #[derive(Debug, Subcommand)]
 pub enum CatalogueCommand {
     /// Import a file.
-    Import(import::Import),
+    #[command(subcommand)]
+    Import(import::What),
     /// Manage who may sign on at the tills.
-    Operator(operators::Operator),
+    #[command(subcommand)]
+    Operator(operators::What),
     /// Manage how the tills behave.
-    TillSettings(till_settings::TillSettings),
+    #[command(subcommand)]
+    TillSettings(till_settings::What),
 }
 
 impl Run for CatalogueCommand {

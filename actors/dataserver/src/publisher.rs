@@ -32,7 +32,8 @@ use crate::rules;
 use turns::Import;
 
 /// What the publisher needs of its node.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("PublisherPorts")]
 pub struct PublisherPorts {
     pub database: Database,
     /// When a price ends.
@@ -41,12 +42,6 @@ pub struct PublisherPorts {
     pub bell: Arc<dyn Fn() + Send + Sync>,
     /// The progress of the import, for everybody who watches.
     pub imports: watch::Sender<ImportView>,
-}
-
-impl fmt::Debug for PublisherPorts {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("PublisherPorts")
-    }
 }
 
 #[derive(Debug)]

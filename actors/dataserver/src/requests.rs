@@ -45,21 +45,17 @@ pub struct PutBarcodeRules {
 }
 
 /// An operator with the PIN and the card in clear, on their way to being hashed.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
 pub struct NewOperator {
     pub number: OperatorNumber,
     pub name: String,
     /// `None` leaves the PIN of an operator who is there already.
+    #[debug(skip)]
     pub pin: Option<String>,
     pub role: Role,
     /// What the person's card says. `None` leaves the card as it is; empty text takes it away.
+    #[debug(skip)]
     pub card: Option<String>,
-}
-
-impl std::fmt::Debug for NewOperator {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("NewOperator").field("number", &self.number).field("name", &self.name).finish_non_exhaustive()
-    }
 }
 
 /// Put operators, all or none. No two of them may have the same card.

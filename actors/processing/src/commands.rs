@@ -20,7 +20,8 @@ use crate::desk::gift::Batch;
 #[derive(Debug, Subcommand)]
 pub enum AccountsCommand {
     /// Manage customer accounts: points, prepaid money, gift cards.
-    Accounts(Accounts),
+    #[command(subcommand)]
+    Accounts(What),
 }
 
 impl Run for AccountsCommand {
@@ -29,12 +30,6 @@ impl Run for AccountsCommand {
         run(command).await?;
         Ok(ExitCode::SUCCESS)
     }
-}
-
-#[derive(Debug, Args)]
-pub struct Accounts {
-    #[command(subcommand)]
-    pub what: What,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -288,7 +283,7 @@ pub enum What {
     },
 }
 
-async fn run(Accounts { what }: Accounts) -> anyhow::Result<()> {
+async fn run(what: What) -> anyhow::Result<()> {
     match what {
         What::Customer(Customers::Add(new)) => change::add(new).await,
         What::Customer(Customers::Show { number, shown }) => look::customer(&number, &shown).await,

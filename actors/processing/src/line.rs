@@ -51,9 +51,7 @@ pub struct Talk {
 
 impl Talk {
     /// Send `messages`, and continue for as long as the answers ask for more.
-    pub async fn say(&self, messages: Vec<ToRoot>, waits: bool) -> Result<(), TalkError> {
-        let mut messages = messages;
-        let mut waits = waits;
+    pub async fn say(&self, mut messages: Vec<ToRoot>, mut waits: bool) -> Result<(), TalkError> {
         for _ in 0..ROUNDS_MAX {
             if messages.is_empty() {
                 return Ok(());

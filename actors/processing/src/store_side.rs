@@ -301,15 +301,19 @@ async fn listen(talk: Talk) {
 }
 
 /// Takes in what closed receipts of this store's tills did to accounts, in their order.
+#[derive(Clone)]
 pub struct Feed {
-    feeding: Feeding,
+    store: String,
+    database: Database,
+    door: Door<Subordinate>,
+    fed: watch::Sender<BTreeMap<u32, i64>>,
     committed: link::bell::Bell,
 }
 
 impl Feed {
     /// `committed` rings when documents of tills were applied.
     pub fn new(store: String, database: Database, door: Door<Subordinate>, committed: link::bell::Bell) -> Feed {
-        Feed { feeding: Feeding { store, database, door, fed: watch::Sender::default() }, committed }
+        Feed { store, database, door, fed: watch::Sender::default(), committed }
     }
 }
 
@@ -317,10 +321,10 @@ impl Actor for Feed {
     type State = BTreeMap<u32, i64>;
 
     async fn started(&mut self, scope: &Scope<Feed>) -> Result<(), StartError> {
-        let (feeding, mut ear) = (self.feeding.clone(), self.committed.ear());
+        let (feed, mut ear) = (self.clone(), self.committed.ear());
         scope.spawn(async move {
             loop {
-                match feeding.turn().await {
+                match feed.turn().await {
                     Ok(true) => continue,
                     Ok(false) => {}
                     Err(error) => tracing::warn!(%error, "receipts could not be looked at for accounts"),
@@ -332,16 +336,8 @@ impl Actor for Feed {
     }
 
     fn observe(&self) -> BTreeMap<u32, i64> {
-        self.feeding.fed.borrow().clone()
+        self.fed.borrow().clone()
     }
-}
-
-#[derive(Clone)]
-struct Feeding {
-    store: String,
-    database: Database,
-    door: Door<Subordinate>,
-    fed: watch::Sender<BTreeMap<u32, i64>>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -354,7 +350,7 @@ enum FeedError {
     Body(uuid::Uuid, messages::codec::BodyError),
 }
 
-impl Feeding {
+impl Feed {
     /// True: there may be more.
     async fn turn(&self) -> Result<bool, FeedError> {
         if !self.door.ask(Vec::new(), |store, _| store.is_enrolled()).await? {

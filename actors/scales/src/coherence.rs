@@ -1,12 +1,11 @@
 //! Whether everything in a shop shows the same price: tills, scales, labels on shelves, against the store's catalogue.
 
-use std::fmt;
-
 use serde::Serialize;
 
 use crate::view::{Phase, ScaleView};
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, derive_more::Display)]
+#[display("{right}/{of}")]
 pub struct Share {
     pub right: u64,
     pub of: u64,
@@ -25,13 +24,8 @@ impl Share {
     }
 }
 
-impl fmt::Display for Share {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.right, self.of)
-    }
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, derive_more::Display)]
+#[display("tills {tills}, scales {scales}, labels {labels}")]
 pub struct Coherence {
     /// The version of the catalogue that all are compared with.
     pub version: u64,
@@ -64,12 +58,5 @@ impl Coherence {
 
     pub fn is_whole(&self) -> bool {
         self.version > 0 && [self.tills, self.scales, self.labels].into_iter().all(Share::is_whole)
-    }
-}
-
-impl fmt::Display for Coherence {
-    /// "tills 3/3, scales 4/5, labels 198/200".
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "tills {}, scales {}, labels {}", self.tills, self.scales, self.labels)
     }
 }

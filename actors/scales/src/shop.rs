@@ -78,13 +78,7 @@ impl ShopWatch {
             self.ports.close.ask(CloseChange { version }).await.ok();
         }
         let now = ShopNow { tills: self.tills.clone(), scales, coherence };
-        self.ports.view.send_if_modified(|shown| {
-            let is_new = **shown != now;
-            if is_new {
-                *shown = Arc::new(now);
-            }
-            is_new
-        });
+        self.ports.view.send_if_modified(|shown| std::mem::replace(shown, Arc::new(now)) != *shown);
     }
 }
 

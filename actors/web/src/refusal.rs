@@ -25,7 +25,8 @@ enum Form {
     SignIn,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, thiserror::Error)]
+#[error("{text}")]
 pub struct Refusal {
     status: StatusCode,
     code: &'static str,
@@ -144,12 +145,6 @@ impl Refusal {
     #[must_use]
     pub fn for_request(self, request: &HttpRequest) -> Refusal {
         if request.path().starts_with(API) { self.as_json() } else { self }
-    }
-}
-
-impl fmt::Display for Refusal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&self.text)
     }
 }
 

@@ -1,17 +1,11 @@
 //! `hq-node user`: who may sign in to the pages.
 
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use program::office::Office;
 use web::password;
 use web::rights::Role;
 
 use crate::{people, sign_in};
-
-#[derive(Debug, Args)]
-pub struct User {
-    #[command(subcommand)]
-    pub what: What,
-}
 
 #[derive(Debug, Subcommand)]
 pub enum What {
@@ -34,7 +28,7 @@ pub enum What {
     },
 }
 
-pub(super) async fn run(User { what }: User) -> anyhow::Result<()> {
+pub(super) async fn run(what: What) -> anyhow::Result<()> {
     match what {
         What::Add { name, role, password, at } => {
             let database = at.open().await?;

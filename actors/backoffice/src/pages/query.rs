@@ -15,16 +15,12 @@ use crate::reports::{self, Arguments, ReportError};
 
 /// Empty fields count as left out.
 #[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
 pub struct Query {
-    #[serde(default)]
     by: String,
-    #[serde(default)]
     from: String,
-    #[serde(default)]
     to: String,
-    #[serde(default)]
     store: String,
-    #[serde(default)]
     format: String,
     /// What only some reports take.
     #[serde(flatten)]

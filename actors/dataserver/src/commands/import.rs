@@ -5,17 +5,11 @@
 use std::path::PathBuf;
 
 use anyhow::{Context, bail};
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use program::office::Office;
 
 use super::publish;
 use crate::requests::{ImportItems, ImportPhase};
-
-#[derive(Debug, Args)]
-pub struct Import {
-    #[command(subcommand)]
-    pub what: What,
-}
 
 #[derive(Debug, Subcommand)]
 pub enum What {
@@ -30,7 +24,7 @@ pub enum What {
     },
 }
 
-pub(super) async fn run(Import { what: What::Items { file, skip_bad, at } }: Import) -> anyhow::Result<()> {
+pub(super) async fn run(What::Items { file, skip_bad, at }: What) -> anyhow::Result<()> {
     let name = file.file_name().map_or_else(|| file.display().to_string(), |name| name.to_string_lossy().into_owned());
     let import = ImportItems { file, name, skip_bad };
     let view = publish(&at, async |change, mut imports| {

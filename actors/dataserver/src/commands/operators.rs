@@ -1,6 +1,6 @@
 //! `hq-node operator`: who may sign on at the tills, in a head office that is not running.
 
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use domain::ids::OperatorNumber;
 use domain::word::word_of;
 use messages::v1::catalogue::Role;
@@ -10,12 +10,6 @@ use program::office::Office;
 use super::publish;
 use crate::browse;
 use crate::requests::{NewOperator, PutOperators, RemoveOperators};
-
-#[derive(Debug, Args)]
-pub struct Operator {
-    #[command(subcommand)]
-    pub what: What,
-}
 
 #[derive(Debug, Subcommand)]
 pub enum What {
@@ -48,7 +42,7 @@ pub enum What {
     },
 }
 
-pub(super) async fn run(Operator { what }: Operator) -> anyhow::Result<()> {
+pub(super) async fn run(what: What) -> anyhow::Result<()> {
     match what {
         What::Put { number, name, role, pin, card, at } => {
             let told = format!("{name} signs on as {number} ({})", word_of(&role));

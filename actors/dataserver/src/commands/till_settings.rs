@@ -3,19 +3,14 @@
 use std::path::PathBuf;
 
 use anyhow::Context;
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use domain::ids::StoreId;
 use program::office::Office;
 
 use super::publish;
+use crate::pages::till_settings::in_force;
 use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
 use crate::{browse, sections};
-
-#[derive(Debug, Args)]
-pub struct TillSettings {
-    #[command(subcommand)]
-    pub what: What,
-}
 
 #[derive(Debug, Subcommand)]
 pub enum What {
@@ -53,7 +48,7 @@ pub enum What {
     },
 }
 
-pub(super) async fn run(TillSettings { what }: TillSettings) -> anyhow::Result<()> {
+pub(super) async fn run(what: What) -> anyhow::Result<()> {
     match what {
         What::Put { section, file, store, at } => {
             let json = std::fs::read_to_string(&file).with_context(|| format!("{} cannot be read", file.display()))?;
@@ -74,11 +69,8 @@ pub(super) async fn run(TillSettings { what }: TillSettings) -> anyhow::Result<(
         What::Show { section, store, at } => {
             let kind = sections::find(&section)?;
             let database = at.existing().await?;
-            let mut value = browse::till_section(&database.reader, kind, store.as_ref()).await?;
-            if value.is_none() && store.is_some() {
-                value = browse::till_section(&database.reader, kind, None).await?;
-            }
-            println!("{:#}", value.unwrap_or_else(|| kind.defaults()));
+            let (value, _) = in_force(&database.reader, kind, store.as_ref()).await?;
+            println!("{value:#}");
             Ok(database.close().await?)
         }
     }

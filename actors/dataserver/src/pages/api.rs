@@ -11,12 +11,12 @@ use domain::ids::ItemCode;
 use messages::v1::catalogue::{BarcodeRule, Item};
 use runtime::reference::SendError;
 use sea_orm::DbErr;
-use serde::Deserialize;
 use serde_json::{Value, json};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
+use super::catalogue::Asked;
 use super::changes::answered;
 use super::{Answer, Catalogue, imports};
 use crate::browse;
@@ -33,14 +33,6 @@ fn published(answer: Result<Result<Published, PublishError>, SendError>) -> Answ
 
 fn failed(error: DbErr) -> Refusal {
     super::failed(error).as_json()
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub struct Asked {
-    code: String,
-    name: String,
-    after: String,
 }
 
 pub async fn items(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> Answer {

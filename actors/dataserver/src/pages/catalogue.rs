@@ -13,7 +13,7 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{Right, ViewCatalogue};
 use web::sheet::{Section, Sheet};
-use web::table::{Cell, Column, Table};
+use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
 use super::{Answer, Catalogue, failed, imports, items};
@@ -22,12 +22,13 @@ use crate::browse;
 pub const PATH: &str = "/catalogue";
 const ROWS_SHOWN: usize = 100;
 
+/// Query parameters of a paged list. Only items are searched by code and name.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct Asked {
-    code: String,
-    name: String,
-    after: String,
+    pub(super) code: String,
+    pub(super) name: String,
+    pub(super) after: String,
 }
 
 pub async fn page(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> Answer {
@@ -35,7 +36,7 @@ pub async fn page(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> 
     let words = &page.words;
     let after = Some(after.as_str()).filter(|after| !after.is_empty());
     let found = browse::items(&page.reader, code.trim(), &name, after, ROWS_SHOWN).await.map_err(failed)?;
-    let version = browse::version(&page.reader, ITEMS).await.map_err(failed)?;
+    let version = link::datasets::version(&page.reader, ITEMS).await.map_err(failed)?;
 
     let mut listed = Section::new(words.say("catalogue-items"));
     listed.note = words.with("catalogue-version", [("version", version.into())]);
@@ -62,30 +63,15 @@ pub async fn page(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> 
 }
 
 fn table(words: &Words, items: &[Item]) -> Table {
-    let row = |item: &Item| {
-        vec![
-            Cell::link(item.code.0.clone(), format!("{PATH}/items/{}", escaped(&item.code.0))),
-            Cell::text(item.name.clone()).tone("wide"),
-            Cell::text(words.money(item.price)),
-            Cell::text(words.word(word_of(&item.unit))),
-            Cell::text(vat(words, item.vat)),
-            Cell::text(item.barcodes.first().cloned().unwrap_or_default()),
-        ]
-    };
-    Table {
-        caption: words.say("catalogue-items"),
-        columns: vec![
-            Column::text(words.say("item-code")),
-            Column::text(words.say("item-name")),
-            Column::number(words.say("item-price")),
-            Column::text(words.say("catalogue-unit")),
-            Column::number(words.say("item-vat")),
-            Column::text(words.say("catalogue-barcode")),
-        ],
-        rows: items.iter().map(row).collect(),
-        totals: Vec::new(),
-        empty: words.say("catalogue-empty"),
-    }
+    let link = |code: &str| Cell::link(code, format!("{PATH}/items/{}", escaped(code)));
+    TableOf::new(words.say("catalogue-items"), items)
+        .text(words.say("item-code"), |item| link(&item.code.0))
+        .text(words.say("item-name"), |item| Cell::text(&item.name).tone("wide"))
+        .number(words.say("item-price"), |item| words.money(item.price))
+        .text(words.say("catalogue-unit"), |item| words.word(word_of(&item.unit)))
+        .number(words.say("item-vat"), |item| vat(words, item.vat))
+        .text(words.say("catalogue-barcode"), |item| item.barcodes.first().cloned().unwrap_or_default())
+        .or(words.say("catalogue-empty"))
 }
 
 fn vat(words: &Words, rate: VatRate) -> String {

@@ -3,6 +3,7 @@
 use actix_web::web::{Form, Query};
 use askama::Template;
 use domain::ids::OperatorNumber;
+use domain::word::word_of;
 use messages::v1::catalogue::{Operator, Role};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -12,7 +13,7 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::ChangePeople;
 use web::sheet::{Section, Sheet, Told, seen_at};
-use web::table::{Cell, Column, Table};
+use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
 use super::changes::answered;
@@ -55,28 +56,16 @@ pub async fn page(page: Here, asked: Query<Asked>) -> Answer {
 }
 
 fn table(words: &Words, people: &[Operator]) -> Table {
-    let role = |of: Role| ROLES.iter().find(|(role, _)| *role == of).map_or("", |(_, name)| name);
-    let row = |person: &Operator| {
-        vec![
-            Cell::link(person.number.0.clone(), format!("{PERSON}?number={}", escaped(&person.number.0))),
-            Cell::text(person.name.clone()).tone("wide"),
-            Cell::text(words.word(role(person.role))),
-            if person.card_hash.is_some() {
-                Cell::text(words.say("yes"))
-            } else {
-                Cell::text(words.say("no")).tone("quiet")
-            },
-        ]
-    };
-    Table {
-        caption: words.say("people-title"),
-        columns: ["person-number", "person-name", "person-role", "person-card"]
-            .map(|key| Column::text(words.say(key)))
-            .to_vec(),
-        rows: people.iter().map(row).collect(),
-        totals: Vec::new(),
-        empty: words.say("people-none"),
-    }
+    let link = |number: &str| Cell::link(number, format!("{PERSON}?number={}", escaped(number)));
+    TableOf::new(words.say("people-title"), people)
+        .text(words.say("person-number"), |person| link(&person.number.0))
+        .text(words.say("person-name"), |person| Cell::text(&person.name).tone("wide"))
+        .text(words.say("person-role"), |person| words.word(word_of(&person.role)))
+        .text(words.say("person-card"), |person| match person.card_hash {
+            Some(_) => Cell::text(words.say("yes")),
+            None => Cell::text(words.say("no")).tone("quiet"),
+        })
+        .or(words.say("people-none"))
 }
 
 fn fields(words: &Words, is_new: bool) -> Vec<Field> {

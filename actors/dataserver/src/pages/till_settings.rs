@@ -14,7 +14,7 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, Right, ViewCatalogue};
 use web::sheet::{Section, Sheet, seen_at};
-use web::table::{Cell, Column, Table};
+use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
 use super::changes::answered;
@@ -50,30 +50,18 @@ pub async fn index(page: Page<ViewCatalogue, Catalogue>) -> Answer {
 }
 
 fn table(words: &Words, keys: &[String]) -> Table {
-    let row = |kind: SectionKind| {
-        let (title, about) = sections::title(words, kind.name);
-        let of_chain = keys.iter().any(|key| key == kind.name);
-        let own: Vec<&str> = keys.iter().filter_map(|key| key.strip_prefix(kind.name)?.strip_prefix('/')).collect();
-        vec![
-            Cell::link(title, format!("{PATH}/{}", kind.name)),
-            Cell::text(about).tone("wide"),
-            if of_chain {
-                Cell::text(words.say("settings-changed"))
-            } else {
-                Cell::text(words.say("settings-built-in")).tone("quiet")
-            },
-            Cell::text(own.join(", ")).tone("wide"),
-        ]
+    let own = |name: &str| {
+        keys.iter().filter_map(|key| key.strip_prefix(name)?.strip_prefix('/')).collect::<Vec<_>>().join(", ")
     };
-    Table {
-        caption: words.say("settings-sections"),
-        columns: ["settings-section", "settings-about", "settings-all-stores", "settings-own-stores"]
-            .map(|key| Column::text(words.say(key)))
-            .to_vec(),
-        rows: SECTIONS.into_iter().map(row).collect(),
-        totals: Vec::new(),
-        empty: String::new(),
-    }
+    TableOf::new(words.say("settings-sections"), SECTIONS.map(|kind| (kind.name, sections::title(words, kind.name))))
+        .text(words.say("settings-section"), |(name, (title, _))| Cell::link(title, format!("{PATH}/{name}")))
+        .text(words.say("settings-about"), |(_, (_, about))| Cell::text(about).tone("wide"))
+        .text(words.say("settings-all-stores"), |(name, _)| match keys.iter().any(|key| key == name) {
+            true => Cell::text(words.say("settings-changed")),
+            false => Cell::text(words.say("settings-built-in")).tone("quiet"),
+        })
+        .text(words.say("settings-own-stores"), |&(name, _)| Cell::text(own(name)).tone("wide"))
+        .or(String::new())
 }
 
 #[derive(Debug, Default, Deserialize)]

@@ -1,6 +1,5 @@
 //! An import in turns: checked to its end, then published a turn at a time (DS-3).
 
-use std::fmt;
 use std::time::Duration;
 
 use actix::Message;
@@ -20,16 +19,12 @@ const BAD_ROWS_KEPT_MAX: usize = 100;
 const TURN_RETRY: Duration = Duration::from_millis(50);
 
 /// A file that is being imported.
+#[derive(derive_more::Debug)]
 pub(super) struct Import {
+    #[debug(skip)]
     rows: ItemRows,
     skip_bad: bool,
     view: ImportView,
-}
-
-impl fmt::Debug for Import {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Import").field("view", &self.view).finish_non_exhaustive()
-    }
 }
 
 /// Go on with the import. Sender: the publisher's own task. Answer: whether there is more. Repeat: yes.

@@ -81,13 +81,10 @@ async fn load(store: &DatabaseStore) -> anyhow::Result<(Root, Writer)> {
 }
 
 /// Read the root as of now.
-pub(super) async fn look<R>(
-    at: &Office,
-    work: impl AsyncFnOnce(&Root, Now, &DatabaseStore) -> anyhow::Result<R>,
-) -> anyhow::Result<R> {
+pub(super) async fn look(at: &Office) -> anyhow::Result<(Root, Now, DatabaseStore)> {
     let store = snapshot(at).await?;
     let (root, writer) = load(&store).await?;
-    work(&root, now(writer.elapsed_ms()), &store).await
+    Ok((root, now(writer.elapsed_ms()), store))
 }
 
 /// Change the root of a head office that is not running, in one block.
@@ -124,8 +121,7 @@ pub(super) async fn restored(at: &Office) -> anyhow::Result<()> {
             Seen::beside(&at.folder()?.join(FILE)).declare_restored()?;
         }
         Location::Postgres(_) => {
-            let declare = |root: &mut Root, now| {
-                root.mark_time(now);
+            let declare = |root: &mut Root, _| {
                 root.restored();
                 Ok::<(), Infallible>(())
             };
@@ -150,6 +146,7 @@ where
         "the account book was restored from a backup: start the head office first, so that stores report"
     );
     let now = now(writer.elapsed_ms());
+    root.mark_time(now);
     let done = work(&mut root, now)?;
     if let Some(Sealed { block, pages, .. }) = writer.seal(&mut root, now) {
         store.append(block, pages).await?;

@@ -29,8 +29,7 @@ pub(super) async fn add(new: NewCustomer) -> anyhow::Result<()> {
 }
 
 pub(super) async fn block(at: &Office, number: &str, card_only: bool, blocked: bool) -> anyhow::Result<()> {
-    let exposed = change(at, |root, now| {
-        root.mark_time(now);
+    let exposed = change(at, |root, _| {
         let owner = root.owner_of(number)?;
         if card_only {
             root.set_card(number, if blocked { CardState::Blocked } else { CardState::Active })?;
@@ -49,18 +48,13 @@ pub(super) async fn block(at: &Office, number: &str, card_only: bool, blocked: b
 }
 
 pub(super) async fn replace(at: &Office, old: &str, new: &str) -> anyhow::Result<()> {
-    change(at, |root, now| {
-        root.mark_time(now);
-        changes::replace_card(root, old, new)
-    })
-    .await?;
+    change(at, |root, _| changes::replace_card(root, old, new)).await?;
     println!("{old} is replaced by {new}");
     Ok(())
 }
 
 pub(super) async fn merge(at: &Office, from: &str, into: &str) -> anyhow::Result<()> {
     let number = change(at, |root, now| {
-        root.mark_time(now);
         let (from, into) = (root.owner_of(from)?, root.owner_of(into)?);
         root.merge_customers(from, into, now)
     })
@@ -70,11 +64,7 @@ pub(super) async fn merge(at: &Office, from: &str, into: &str) -> anyhow::Result
 }
 
 pub(super) async fn unmerge(at: &Office, merge: u64) -> anyhow::Result<()> {
-    change(at, |root, now| {
-        root.mark_time(now);
-        root.unmerge(merge, now)
-    })
-    .await?;
+    change(at, |root, now| root.unmerge(merge, now)).await?;
     println!("merge {merge} is undone");
     Ok(())
 }
@@ -117,8 +107,7 @@ pub(super) async fn store(at: &Office, name: &str, asker: Asker, fence: bool) ->
 
 pub(super) async fn budget(at: &Office, campaign: u32, asset: u32, most: Option<&str>) -> anyhow::Result<()> {
     let most = most.map(amount).transpose()?;
-    change(at, |root, now| {
-        root.mark_time(now);
+    change(at, |root, _| {
         root.set_budget(asset, campaign, most);
         Ok::<(), PeopleError>(())
     })

@@ -28,29 +28,26 @@ fn print(table: &Table, form: Form) -> anyhow::Result<()> {
 }
 
 pub(super) async fn customers(shown: &Shown) -> anyhow::Result<()> {
-    let all = look(&shown.at, async |root, _, _| Ok(root.customers().cloned().collect::<Vec<_>>())).await?;
+    let (root, ..) = look(&shown.at).await?;
+    let all: Vec<_> = root.customers().cloned().collect();
     print(&tables::customers(&english(), &all), shown.format)
 }
 
 pub(super) async fn customer(number: &str, shown: &Shown) -> anyhow::Result<()> {
-    look(&shown.at, async |root, now, _| {
-        let customer = root.whose(number).with_context(|| format!("the card or phone {number} is not known"))?;
-        let wallets = root.wallets_now(customer.owner, now.moment.day);
-        let names = Names::of(root);
-        print(&tables::customers(&english(), std::slice::from_ref(customer)), shown.format)?;
-        print(&tables::cards(&english(), customer, true), shown.format)?;
-        print(&tables::wallets(&wallets), shown.format)?;
-        print(&tables::exposure(&english(), &wallets, &names), shown.format)
-    })
-    .await
+    let (root, now, _) = look(&shown.at).await?;
+    let customer = root.whose(number).with_context(|| format!("the card or phone {number} is not known"))?;
+    let wallets = root.wallets_now(customer.owner, now.moment.day);
+    let names = Names::of(&root);
+    print(&tables::customers(&english(), std::slice::from_ref(customer)), shown.format)?;
+    print(&tables::cards(&english(), customer, true), shown.format)?;
+    print(&tables::wallets(&wallets), shown.format)?;
+    print(&tables::exposure(&english(), &wallets, &names), shown.format)
 }
 
 pub(super) async fn requests(shown: &Shown) -> anyhow::Result<()> {
-    look(&shown.at, async |root, _, _| {
-        let offset = *Clock::system().now().offset();
-        print(&tables::requests(&english(), root.requests(), &Names::of(root), offset), shown.format)
-    })
-    .await
+    let (root, ..) = look(&shown.at).await?;
+    let offset = *Clock::system().now().offset();
+    print(&tables::requests(&english(), root.requests(), &Names::of(&root), offset), shown.format)
 }
 
 pub(super) async fn statement(
@@ -63,55 +60,48 @@ pub(super) async fn statement(
     let offset = *Clock::system().now().offset();
     let not_a_moment = |text: &str| format!("\"{text}\" is not a moment: write it as 2026-11-25T14:30");
     let as_of = as_of.map(|text| moment(text, offset).with_context(|| not_a_moment(text))).transpose()?;
-    look(&shown.at, async |root, _, store| {
-        let wallet = wallet_by_number(root, &of.number, of.wallet, of.asset)?;
-        let head = store.head().await?.number;
-        let mut place = Some(Place { block: head, balance: root.total(wallet), turnover: root.turnover(wallet) });
-        let wanted = Wanted { wallet, as_of, lines_max: lines, with_rights };
-        let (mut balance, mut all) = (None, Vec::new());
-        while let Some(from) = place.filter(|_| all.len() < lines) {
-            let read = statement::read(store, from, &wanted).await?;
-            balance = balance.or(read.balance);
-            all.extend(read.lines);
-            place = read.next;
-        }
-        print(&tables::statement(&english(), &all, &Names::of(root), offset), shown.format)?;
-        if matches!(shown.format, Form::Table) {
-            println!("balance {}", decimal(balance.unwrap_or_default()));
-        }
-        Ok(())
-    })
-    .await
+    let (root, _, store) = look(&shown.at).await?;
+    let wallet = wallet_by_number(&root, &of.number, of.wallet, of.asset)?;
+    let head = store.head().await?.number;
+    let mut place = Some(Place { block: head, balance: root.total(wallet), turnover: root.turnover(wallet) });
+    let wanted = Wanted { wallet, as_of, lines_max: lines, with_rights };
+    let (mut balance, mut all) = (None, Vec::new());
+    while let Some(from) = place.filter(|_| all.len() < lines) {
+        let read = statement::read(&store, from, &wanted).await?;
+        balance = balance.or(read.balance);
+        all.extend(read.lines);
+        place = read.next;
+    }
+    print(&tables::statement(&english(), &all, &Names::of(&root), offset), shown.format)?;
+    if matches!(shown.format, Form::Table) {
+        println!("balance {}", decimal(balance.unwrap_or_default()));
+    }
+    Ok(())
 }
 
 pub(super) async fn holds(shown: &Shown) -> anyhow::Result<()> {
-    look(&shown.at, async |root, now, store| {
-        let holds = root.open_holds(LISTED_MAX, now);
-        let ids: Vec<_> = holds.iter().map(|hold| hold.id).collect();
-        let made = statement::posted_at(store, &ids).await?;
-        let offset = *Clock::system().now().offset();
-        print(&tables::holds(&english(), &holds, &made, now.wall_ms, offset), shown.format)
-    })
-    .await
+    let (root, now, store) = look(&shown.at).await?;
+    let holds = root.open_holds(LISTED_MAX, now);
+    let ids: Vec<_> = holds.iter().map(|hold| hold.id).collect();
+    let made = statement::posted_at(&store, &ids).await?;
+    let offset = *Clock::system().now().offset();
+    print(&tables::holds(&english(), &holds, &made, now.wall_ms, offset), shown.format)
 }
 
 pub(super) async fn stores(shown: &Shown) -> anyhow::Result<()> {
-    look(&shown.at, async |root, now, _| {
-        let names = Names::of(root);
-        print(&tables::stores(&english(), &root.peers(), &names, now), shown.format)?;
-        print(&tables::leases(&english(), &root.leases(), &names), shown.format)
-    })
-    .await
+    let (root, now, _) = look(&shown.at).await?;
+    let names = Names::of(&root);
+    print(&tables::stores(&english(), &root.peers(), &names, now), shown.format)?;
+    print(&tables::leases(&english(), &root.leases(), &names), shown.format)
 }
 
 pub(super) async fn alerts(shown: &Shown) -> anyhow::Result<()> {
-    look(&shown.at, async |root, _, _| {
-        let offset = *Clock::system().now().offset();
-        print(&tables::alerts(&english(), &root.last_alerts(LISTED_MAX), &Names::of(root), offset), shown.format)
-    })
-    .await
+    let (root, ..) = look(&shown.at).await?;
+    let offset = *Clock::system().now().offset();
+    print(&tables::alerts(&english(), &root.last_alerts(LISTED_MAX), &Names::of(&root), offset), shown.format)
 }
 
 pub(super) async fn budgets(shown: &Shown) -> anyhow::Result<()> {
-    look(&shown.at, async |root, _, _| print(&tables::budgets(&english(), &root.budgets_now()), shown.format)).await
+    let (root, ..) = look(&shown.at).await?;
+    print(&tables::budgets(&english(), &root.budgets_now()), shown.format)
 }

@@ -6,6 +6,7 @@ use domain::ledger::{AccountId, AccountKind, NEVER, OperationId, TransferCode};
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::tender::Wallet;
+use domain::word::word_of;
 use serde::Serialize;
 use web::texts::{Language, Words};
 
@@ -14,22 +15,16 @@ use crate::machine::day_of;
 
 /// The currency in which wallets of money are kept.
 pub const MONEY_ASSET: u32 = 643;
-pub const WALLETS: [(Wallet, &str); 5] = [
-    (Wallet::Points, "points"),
-    (Wallet::Gift, "gift"),
-    (Wallet::Prepaid, "prepaid"),
-    (Wallet::Credit, "credit"),
-    (Wallet::Stamps, "stamps"),
-];
+pub const WALLETS: [Wallet; 5] = [Wallet::Points, Wallet::Gift, Wallet::Prepaid, Wallet::Credit, Wallet::Stamps];
 /// Longest text of an amount: twelve digits, a point, two decimals.
 const AMOUNT_CHARS_MAX: usize = 16;
 
 pub fn wallet_word(wallet: Wallet) -> &'static str {
-    WALLETS.iter().find(|(known, _)| *known == wallet).map_or("", |(_, word)| word)
+    word_of(&wallet)
 }
 
 pub fn wallet_named(word: &str) -> Option<Wallet> {
-    WALLETS.iter().find(|(_, known)| *known == word).map(|(wallet, _)| *wallet)
+    WALLETS.into_iter().find(|wallet| word_of(wallet) == word)
 }
 
 /// A value of one of the ledger's closed lists, by its name for programs, spelled as in the keys of texts: "top-up".
@@ -47,11 +42,7 @@ pub fn move_word(words: &Words, code: TransferCode) -> String {
 }
 
 pub fn card_word(state: CardState) -> &'static str {
-    match state {
-        CardState::Active => "active",
-        CardState::Blocked => "blocked",
-        CardState::Replaced => "replaced",
-    }
+    word_of(&state)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

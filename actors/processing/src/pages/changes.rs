@@ -13,7 +13,7 @@ use crate::desk::changes::{
 use crate::desk::tables::numbered;
 use crate::desk::words::{
     MONEY_ASSET, WALLETS, amount, birthday, card_word, new_operation, operation_of, operation_text, signed_amount,
-    wallet_key, wallet_named, wallet_of_key, wallet_text,
+    wallet_key, wallet_named, wallet_of_key, wallet_text, wallet_word,
 };
 use crate::machine::Now;
 use crate::machine::customer::{Card, CardState, Held};
@@ -65,7 +65,7 @@ pub(super) fn card_forms(words: &Words, seen: &Seen, path: &str) -> Vec<Form> {
 pub(super) fn wallet_forms(words: &Words, seen: &Seen, path: &str) -> Vec<Form> {
     let form = |title, buttons| Form::post(words.say(title), path, buttons);
     let field = |name, label, kind| field(words, name, label, kind);
-    let kinds = choices(WALLETS.map(|(_, word)| (word.to_owned(), words.word(word))));
+    let kinds = choices(WALLETS.map(wallet_word).map(|word| (word.to_owned(), words.word(word))));
     let mut forms = vec![form("wallet-open", vec![does(words, "wallet", "save")]).fields(vec![
         field("wallet", "field-kind", kinds),
         field("asset", "field-asset", Kind::Whole).with(MONEY_ASSET.to_string()),

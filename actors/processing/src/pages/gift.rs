@@ -98,12 +98,10 @@ async fn issue_all(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Resu
         Err(error) => return Ok(Err(error)),
     };
     let person = by(page);
-    let mut is_first = true;
-    for part in random(batch.count).chunks(CARDS_AT_ONCE) {
-        let (batch, part, person, checks) = (batch.clone(), part.to_vec(), person.clone(), is_first);
-        is_first = false;
+    for (index, part) in random(batch.count).chunks(CARDS_AT_ONCE).enumerate() {
+        let (batch, part, person) = (batch.clone(), part.to_vec(), person.clone());
         let issued = ask(page, Vec::new(), move |root, now| {
-            if checks {
+            if index == 0 {
                 check_label(root, &batch)?;
             }
             issue(root, &batch, &part, &person, now).map(|_| ())

@@ -10,7 +10,8 @@ use domain::word::word_of;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
+#[display("{sales} sold and {returns} returned")]
 struct BothWays {
     sales: Money,
     returns: Money,
@@ -25,13 +26,8 @@ impl BothWays {
     }
 }
 
-impl std::fmt::Display for BothWays {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} sold and {} returned", self.sales, self.returns)
-    }
-}
-
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
+#[display("{count} for {total}")]
 struct Counted {
     count: u64,
     total: Money,
@@ -41,12 +37,6 @@ impl Counted {
     fn add(&mut self, total: Money) {
         self.count += 1;
         self.total += total;
-    }
-}
-
-impl std::fmt::Display for Counted {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} for {}", self.count, self.total)
     }
 }
 

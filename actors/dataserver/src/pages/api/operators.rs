@@ -10,15 +10,9 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::ChangePeople;
 
-use super::{Answer, Catalogue, english, failed, published};
+use super::{Answer, Asked, Catalogue, english, failed, published};
 use crate::browse;
 use crate::requests::{NewOperator, PutOperators, RemoveOperators};
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub struct Asked {
-    after: String,
-}
 
 fn shown(operator: &Operator) -> Value {
     json!({

@@ -9,7 +9,7 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
-use super::{Answer, Catalogue, failed, published};
+use super::{Answer, Asked, Catalogue, failed, published};
 use crate::browse;
 use crate::pages::till_settings::in_force;
 use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
@@ -31,12 +31,6 @@ fn parsed(place: &Place) -> Result<(SectionKind, Option<StoreId>), Refusal> {
 
 fn key(place: &Place) -> Result<SettingsKey, Refusal> {
     parsed(place).map(|(kind, store)| SettingsKey { section: kind.name.to_owned(), store })
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub struct Asked {
-    after: String,
 }
 
 /// What was published, by key.

@@ -17,7 +17,7 @@ use crate::machine::root::{DeskError, PeopleError};
 const RETRY_AFTER_S: &str = "1";
 
 /// Every code of the interface: never renamed, programs compare them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::VariantArray)]
 pub enum ApiErrorKind {
     UnknownCard,
     CardBlocked,
@@ -43,29 +43,7 @@ pub enum ApiErrorKind {
 }
 
 impl ApiErrorKind {
-    pub const ALL: [ApiErrorKind; 21] = [
-        ApiErrorKind::UnknownCard,
-        ApiErrorKind::CardBlocked,
-        ApiErrorKind::AccountClosed,
-        ApiErrorKind::NoSuchWallet,
-        ApiErrorKind::AmountNotPositive,
-        ApiErrorKind::AmountBad,
-        ApiErrorKind::NotEnough,
-        ApiErrorKind::Elsewhere,
-        ApiErrorKind::OperationDiffers,
-        ApiErrorKind::OperationRefused,
-        ApiErrorKind::HoldUnknown,
-        ApiErrorKind::HoldCaptured,
-        ApiErrorKind::HoldVoided,
-        ApiErrorKind::HoldExpired,
-        ApiErrorKind::ExceedsHold,
-        ApiErrorKind::Recovering,
-        ApiErrorKind::Busy,
-        ApiErrorKind::NotReady,
-        ApiErrorKind::BodyBad,
-        ApiErrorKind::KeyMissing,
-        ApiErrorKind::KeyBad,
-    ];
+    pub const ALL: &[ApiErrorKind] = <ApiErrorKind as strum::VariantArray>::VARIANTS;
 
     pub fn code(self) -> &'static str {
         self.said().0
@@ -113,7 +91,8 @@ impl ApiErrorKind {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{text}")]
 pub struct ApiError {
     pub kind: ApiErrorKind,
     status: StatusCode,
@@ -214,12 +193,6 @@ impl From<DeskError> for ApiError {
             DeskError::People(_) => Kind::UnknownCard.into(),
             other => ApiError { text: sentence(other), ..Kind::OperationRefused.into() },
         }
-    }
-}
-
-impl fmt::Display for ApiError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&self.text)
     }
 }
 
