@@ -1,8 +1,8 @@
-//! Answers to the questions of tills: sales, parked receipts, marked units, and which business day it is.
+//! Handles requests from tills: sale lookup, parked receipts, marked units and the current business day.
 //!
-//! A store answers what it knows and asks the head office for the rest; the head office has nobody to ask. Answers are
-//! read beside the writer; only taking a parked receipt and claiming a marked unit write, in one statement each, so
-//! that one of two tills is first.
+//! A store answers from its own database and asks the head office for the rest. Lookups do not use the writer
+//! connection. Only taking a parked receipt and claiming a marked unit write, each in a single statement, so exactly
+//! one of two competing tills wins.
 
 mod days;
 mod marks;
@@ -28,10 +28,10 @@ use crate::find_receipt::FindError;
 pub use marks::CLAIM_LAPSES;
 pub use parked::TAKE_LAPSES;
 
-/// A till waits three seconds for its store: the store must have heard from above before that.
+/// Timeout for the head office's answer. It must be shorter than the three seconds a till waits for its store.
 const ABOVE_WITHIN: Duration = Duration::from_secs(2);
 
-/// The way to the node above.
+/// The connection to the parent node.
 pub trait Above: Send + Sync + 'static {
     fn ask(&self, type_id: u32, body: Vec<u8>) -> BoxFuture<'_, Result<Vec<u8>, RequestError>>;
 }
@@ -52,7 +52,7 @@ enum AnswerError {
     Asker(String),
     #[error(transparent)]
     Find(#[from] FindError),
-    /// The refusal of the node above, or what stands in for it.
+    /// The parent node refused, or could not be reached.
     #[error("{0}")]
     Above(String),
     #[error("the database did not answer: {0}")]
@@ -85,7 +85,7 @@ impl<'a> Asker<'a> {
     }
 }
 
-/// The answerer for the link.
+/// The link's request handler.
 #[derive(Clone)]
 pub struct TradeAnswers {
     database: Database,
@@ -94,12 +94,12 @@ pub struct TradeAnswers {
 }
 
 impl TradeAnswers {
-    /// A head office: there is no node above it to ask.
+    /// For a head office, which has no parent node.
     pub fn new(database: Database, clock: Clock) -> TradeAnswers {
         TradeAnswers { database, clock, above: None }
     }
 
-    /// A store, which asks the node above.
+    /// For a store: forward requests to this parent node.
     pub fn asks(mut self, above: Arc<dyn Above>) -> TradeAnswers {
         self.above = Some(above);
         self

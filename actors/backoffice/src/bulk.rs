@@ -1,5 +1,5 @@
-//! Many rows in one statement: a list of rows on SQLite, columns as arrays on PostgreSQL, where the statement is then
-//! the same for any number of rows and is planned once.
+//! Bulk inserts. SQLite gets a VALUES list. PostgreSQL gets one array per column, so its statement is the same for any
+//! number of rows and is planned once.
 
 use std::fmt::Write as _;
 
@@ -7,17 +7,17 @@ use migrations::writes::Writes;
 use sea_orm::sea_query::ArrayType;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Statement, Value};
 
-/// Most bound values of one statement that SQLite takes (PostgreSQL takes 65,535).
+/// SQLite's limit on bound values per statement (PostgreSQL allows 65,535).
 pub(crate) const VARIABLES_MAX: usize = 32_766;
 
-/// How rows go into a table, with the columns in the order of their values: those of the key, of `new`, `add` and
-/// `replace`. The texts are written here in the source, never taken from outside.
+/// Describes an insert or upsert. A row's values come in the order `key`, `new`, `add`, `replace`. Table and column
+/// names are constants in the source, never outside input.
 #[derive(Debug)]
 pub(crate) struct Shape {
     pub(crate) table: &'static str,
-    /// The key by which a row may already be there; empty: then it is an error.
+    /// The conflict key. If empty, a duplicate row is an error.
     pub(crate) key: &'static [&'static str],
-    /// Columns that only a new row takes.
+    /// Columns set only on insert.
     pub(crate) new: &'static [&'static str],
     /// Columns that are added to those of an existing row.
     pub(crate) add: &'static [&'static str],
@@ -26,12 +26,12 @@ pub(crate) struct Shape {
 }
 
 impl Shape {
-    /// Rows that are always new.
+    /// A plain insert.
     pub(crate) const fn new(table: &'static str, new: &'static [&'static str]) -> Shape {
         Shape { table, key: &[], new, add: &[], replace: &[] }
     }
 
-    /// Rows of sums.
+    /// An upsert that adds to existing totals.
     pub(crate) const fn sums(table: &'static str, key: &'static [&'static str], add: &'static [&'static str]) -> Shape {
         Shape { table, key, new: &[], add, replace: &[] }
     }
@@ -54,7 +54,7 @@ impl Shape {
     }
 }
 
-/// A list of rows whose values are bound.
+/// Append a VALUES list of placeholders.
 pub(crate) fn places(sql: &mut String, backend: DbBackend, rows: usize, width: usize) {
     sql.push_str("VALUES ");
     let mut number = 0;
@@ -73,14 +73,14 @@ pub(crate) fn places(sql: &mut String, backend: DbBackend, rows: usize, width: u
     }
 }
 
-/// Write rows, given one after another in the order of the columns.
+/// Write rows, given as a flat list of values in column order.
 pub(crate) async fn write(transaction: &DatabaseTransaction, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
     let mut writes = Writes::new(transaction);
     add(&mut writes, shape, values).await?;
     writes.flush().await
 }
 
-/// The same among other writes.
+/// Like [`write`], as part of a batch of writes.
 pub(crate) async fn add(writes: &mut Writes<'_>, shape: &Shape, mut values: Vec<Value>) -> Result<(), DbErr> {
     let width = shape.columns().len();
     let backend = writes.transaction().get_database_backend();
@@ -129,7 +129,7 @@ fn by_columns(shape: &Shape, values: Vec<Value>) -> Result<Statement, DbErr> {
     Ok(Statement::from_sql_and_values(DbBackend::Postgres, shape.sql(&rows), bound))
 }
 
-/// The array of a column, and what PostgreSQL calls its elements.
+/// A column's array type and the PostgreSQL name of its element type.
 fn kind_of(value: &Value) -> Result<(ArrayType, &'static str), DbErr> {
     match value {
         Value::Bool(_) => Ok((ArrayType::Bool, "boolean")),

@@ -1,4 +1,4 @@
-//! Commands about the trade of the chain, and about who may look at it.
+//! Commands for sales reports and for users of the pages.
 
 mod rebuild;
 mod report;

@@ -1,5 +1,5 @@
-//! What customers bought, by day: the history from which tiers follow. It is kept by card or phone, as receipts name
-//! customers; the owner of a number is looked up when needed, so cards may move from one customer to another.
+//! Daily purchase totals per customer, from which tiers are computed. They are keyed by card or phone, as on receipts.
+//! The owner is looked up when needed, so a card can move to another customer.
 
 use chrono::NaiveDate;
 use domain::money::Money;
@@ -13,7 +13,7 @@ use sea_orm::{
 use crate::bulk;
 pub use crate::totals::MONEY;
 
-/// Sums of one number, of one thing, on one day, over all stores.
+/// One day's total of one asset for one card or phone, over all stores.
 #[derive(Clone, Debug, PartialEq, Eq, FromQueryResult)]
 pub struct DaySum {
     pub number: String,
@@ -27,7 +27,7 @@ impl DaySum {
     }
 }
 
-/// Of these numbers, in any order. `asset`: [`MONEY`] or a programme.
+/// Daily totals for these numbers, unordered. `asset` is [`MONEY`] or a programme.
 pub async fn by_day(
     database: &impl ConnectionTrait,
     numbers: Vec<String>,
@@ -49,13 +49,13 @@ pub async fn by_day(
         .await
 }
 
-/// Sums that changed since the customer's tier was last looked at, some at a time.
+/// Up to `max` totals that changed since the customer's tier was last computed.
 pub async fn due(database: &impl ConnectionTrait, max: u64) -> Result<Vec<Model>, DbErr> {
-    // Worded as in its index: otherwise SQLite does not use it.
+    // Must match the partial index's condition literally, or SQLite will not use the index.
     Entity::find().filter(Expr::cust("is_due")).order_by_asc(Column::Number).limit(max).all(database).await
 }
 
-/// Mark sums as looked at. What changed meanwhile stays due.
+/// Mark totals as processed. Rows that changed in the meantime stay due.
 pub async fn looked_at(database: &impl ConnectionTrait, rows: &[Model]) -> Result<(), DbErr> {
     if rows.is_empty() {
         return Ok(());

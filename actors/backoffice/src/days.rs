@@ -1,8 +1,7 @@
-//! Business days of a store: a person closes them when the tills have reported everything, or without tills that
-//! cannot.
+//! Closing a store's business day, once all reachable tills have reported.
 //!
-//! A till that is away must not hold up the shop: its part of the day is marked "not reported". What it brings later is
-//! posted to the day of its shift as always; the day stays as it was closed, and the difference is its correction.
+//! An offline till must not hold up the shop: its part of the day is marked "not reported". Its late documents are
+//! posted to their shift's day as usual. The closing figures stay, and the difference is shown as a correction.
 
 use std::collections::BTreeMap;
 use std::iter::Sum;
@@ -22,9 +21,9 @@ use sea_orm::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TillNow {
     pub till: i64,
-    /// It can be reached: somebody can close its shift.
+    /// It is online, so its shift can be closed.
     pub linked: bool,
-    /// And everything that it made is here.
+    /// It is online and all its documents have arrived.
     pub all_here: bool,
 }
 
@@ -60,7 +59,7 @@ impl Sum for Sold {
     }
 }
 
-/// The sums of some hours, by two columns.
+/// Hourly totals that match `of`, grouped by two columns.
 pub(crate) async fn sums<A: TryGetable, B: TryGetable>(
     db: &impl ConnectionTrait,
     by: [sales_hour::Column; 2],
@@ -105,7 +104,6 @@ pub struct ClosedDay {
     pub tills: Vec<TillOfDay>,
 }
 
-/// Why a day was not closed.
 #[derive(Debug, thiserror::Error)]
 pub enum CloseError {
     #[error("business day {0} is closed already")]
@@ -120,7 +118,7 @@ pub enum CloseError {
     Database(#[from] DbErr),
 }
 
-/// Close `day`. `today` is the store's, `tills` those that it sees now.
+/// Close `day`. `today` is the store's current date; `tills` are the tills it currently knows.
 pub async fn close(
     database: &Database,
     store: &StoreId,
@@ -164,7 +162,7 @@ pub async fn close(
     Ok(ClosedDay { day, closed_ms: at_ms, closed_by: by.to_owned(), tills: rows })
 }
 
-/// The days that were closed, newest first, with what has changed of them since.
+/// Closed days, newest first, with any changes since closing.
 pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) -> Result<Vec<ClosedDay>, DbErr> {
     let days = closed_day::Entity::find()
         .filter(closed_day::Column::Store.eq(store.as_str()))
@@ -179,7 +177,7 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
         .filter(closed_day_till::Column::Day.between(first.day, last.day))
         .all(database)
         .await?;
-    // A till that nobody knew of when the day was closed has not reported either.
+    // A till that was unknown at closing counts as not reported.
     let unknown =
         |(day, till), now| ((day, till), TillOfDay { till, reported: false, at_closing: Sold::default(), now });
     let mut tills: BTreeMap<_, _> = sold.into_iter().map(|(key, now)| unknown(key, now)).collect();
@@ -194,7 +192,7 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
     Ok(closed.collect())
 }
 
-/// The first business day that is not closed and on which somebody worked.
+/// The first business day with a shift after the last closed day.
 pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Result<Option<NaiveDate>, DbErr> {
     let last: Option<NaiveDate> = closed_day::Entity::find()
         .select_only()
@@ -218,7 +216,7 @@ pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Resul
     worked.into_tuple().one(database).await
 }
 
-/// The tills of the store: those that are seen, and those that ever sold here.
+/// The tills in `seen`, plus any that ever sold in this store.
 async fn known(db: &impl ConnectionTrait, store: &StoreId, seen: &[TillNow]) -> Result<Vec<TillNow>, DbErr> {
     let sold: Vec<i64> = till_state::Entity::find()
         .select_only()
@@ -232,7 +230,7 @@ async fn known(db: &impl ConnectionTrait, store: &StoreId, seen: &[TillNow]) -> 
     Ok(all.into_values().collect())
 }
 
-/// Whether a till has an open and a closed shift of the day.
+/// For each till: whether it has an open shift on this day, and whether it has a closed one.
 async fn shifts_of(
     db: &impl ConnectionTrait,
     store: &StoreId,

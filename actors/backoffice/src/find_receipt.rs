@@ -1,4 +1,4 @@
-//! Finds a receipt in this node's database, with what already came back of it: a return is decided on this.
+//! Finds a receipt in this node's database, with the returns made against it. Tills validate a return by this.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -33,7 +33,7 @@ pub enum FindError {
     Database(#[from] DbErr),
 }
 
-/// Something was sold or came back by a receipt of this kind.
+/// Whether this kind of receipt is a completed sale or return.
 pub(crate) fn is_closed(kind: &str) -> bool {
     matches!(kind, "sale" | "return")
 }
@@ -43,11 +43,11 @@ pub async fn find(database: &DatabaseConnection, uid: Uuid) -> Result<FoundRecei
     found(database, row.ok_or_else(|| FindError::Unknown { what: format!("receipt {uid}") })?).await
 }
 
-/// A shift is a day long at most, and the clock of a till is not far from that of its store.
+/// Search margin. A shift lasts a day at most, and a till's clock is close to its store's.
 const DAYS_AROUND: Days = Days::new(3);
 
-/// Receipts by their uids, as many at a time as a statement takes. They are looked for in the months in which their
-/// uids were made, and only then in all: each month is more tables that PostgreSQL must lock.
+/// Receipts by uid; the uids must fit one statement. The months of the uids' timestamps are searched first, and all
+/// months only as a fallback, because each month is more partitions for PostgreSQL to lock.
 pub(crate) async fn rows(database: &impl ConnectionTrait, uids: &[Uuid]) -> Result<Vec<Model>, DbErr> {
     let mut months: BTreeMap<(i32, u32), Vec<Uuid>> = BTreeMap::new();
     for uid in uids {
@@ -56,7 +56,7 @@ pub(crate) async fn rows(database: &impl ConnectionTrait, uids: &[Uuid]) -> Resu
         }
     }
     let mut found: Vec<Model> = Vec::new();
-    // The days take two values.
+    // The date range takes two bound values.
     for uids in months.values().flat_map(|uids| uids.chunks(VARIABLES_MAX - 2)) {
         let days = || uids.iter().filter_map(|uid| day_of(*uid));
         let (Some(first), Some(last)) = (days().min(), days().max()) else { continue };
@@ -71,18 +71,18 @@ pub(crate) async fn rows(database: &impl ConnectionTrait, uids: &[Uuid]) -> Resu
     Ok(found)
 }
 
-/// The day on which the uid was made, if it says one.
+/// The date of the uid's timestamp, if it has one.
 fn day_of(uid: Uuid) -> Option<NaiveDate> {
     let (seconds, _) = uid.get_timestamp()?.to_unix();
     Some(DateTime::from_timestamp(i64::try_from(seconds).ok()?, 0)?.date_naive())
 }
 
-/// The sale with this fiscal document: near its day, if that is known, and only then in all months.
+/// The sale with this fiscal document. Searches around its date first, if known, then all months.
 pub(crate) async fn by_fiscal(database: &impl ConnectionTrait, code: &FiscalCode) -> Result<Option<Model>, DbErr> {
     let query = Entity::find()
         .filter(Column::FiscalDevice.eq(code.device.as_str()))
         .filter(Column::FiscalNumber.eq(i64::from(code.number)))
-        // Sales before returns, in case a device has counted from one again.
+        // Prefer sales to returns, in case the device's numbering has restarted.
         .order_by_desc(Column::Kind)
         .order_by_asc(Column::AtMs);
     if let Some(day) = code.day {
@@ -125,7 +125,7 @@ async fn found(database: &DatabaseConnection, row: Model) -> Result<FoundReceipt
     Ok(FoundReceipt { receipt, returned: returned_of(database, uid).await? })
 }
 
-/// What came back of a receipt as far as it is known here, whether or not the receipt is.
+/// The locally known returns against a receipt, even if the receipt itself is not stored here.
 pub(crate) async fn returned_of(database: &DatabaseConnection, uid: Uuid) -> Result<Vec<ReturnedLine>, DbErr> {
     let rows = returned_line::Entity::find()
         .filter(returned_line::Column::Receipt.eq(uid))

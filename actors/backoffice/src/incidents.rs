@@ -1,4 +1,4 @@
-//! Incidents: what was kept although it is not as it should be, for a person to look at.
+//! Incidents: irregular documents that were accepted and need review.
 
 use migrations::entity::incident::{Column, Entity, Model};
 use sea_orm::{DatabaseConnection, DbErr, EntityTrait, PaginatorTrait, QueryOrder, QuerySelect};

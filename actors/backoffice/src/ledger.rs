@@ -1,7 +1,7 @@
 //! The trade ledger: applies the documents of tills to this node's database.
 //!
-//! A batch is decoded and judged in memory, then written with a few statements: receipts, sums, what came back, and the
-//! newest of each till. Everything is in the caller's transaction, which also moves the link's cursor (BO-2).
+//! A batch is decoded and validated in memory, then written in a few statements: receipts, totals, returned lines and
+//! till states. All of it is in the caller's transaction, which also advances the link's cursor (BO-2).
 
 mod audit;
 pub(crate) mod check;
@@ -29,7 +29,7 @@ use known::Known;
 use page::Page;
 use tills::Tills;
 
-/// Applies documents. A store server also passes each on to the node above.
+/// Applies documents. At a store it also relays them to the parent node.
 #[derive(Clone, Debug)]
 pub struct TradeLedger {
     relay: bool,
@@ -42,7 +42,7 @@ impl TradeLedger {
         TradeLedger { relay, last_zone: watch::Sender::default() }
     }
 
-    /// Tell of a shift that opens where the day ends later than in `last_zone`.
+    /// Update `last_zone` when a shift opens in a time zone whose day ends later.
     pub fn tells_last_zone(self, last_zone: watch::Sender<Option<FixedOffset>>) -> TradeLedger {
         TradeLedger { last_zone, ..self }
     }
@@ -134,7 +134,7 @@ impl TradeLedger {
     }
 }
 
-/// Where a document says that it was made.
+/// The store and till that a document claims to come from.
 fn place_of(document: &Document) -> (&str, u32) {
     let (store, till) = match document {
         Document::ReceiptClosed(receipt) => (&receipt.store, receipt.till),

@@ -1,14 +1,14 @@
-//! The built-in back-office: what the tills sold, kept whole, summed as it arrives, and read as reports.
+//! The built-in back office: stores the tills' receipts in full, keeps running totals, and produces reports.
 //!
 //! The head office uses it for the chain, a store server for itself; both apply the same documents with the same code.
 //!
 //! Invariants:
-//! - BO-1 A receipt is applied once: its uid and its (store, till, number) are unique. The ledger sees to it, and so
-//!   does the schema, on PostgreSQL within a business day.
-//! - BO-2 Receipts, sums and what came back are written in one transaction, so a report always equals its receipts.
-//! - BO-3 A document whose sums do not add up is parked with a sentence; it never changes a total.
-//! - BO-4 More returned than sold is kept and becomes an incident: money is never silently lost.
-//! - BO-5 A closed business day stays as it was closed; what comes later is its correction.
+//! - BO-1 A receipt is applied once: its uid and its (store, till, number) are unique. Both the ledger and the schema
+//!   enforce this; the PostgreSQL schema only within a business day.
+//! - BO-2 Receipts, totals and returned lines are written in one transaction, so reports always match the receipts.
+//! - BO-3 A document that does not add up is parked with the reason; it never changes a total.
+//! - BO-4 A return that exceeds its sale is kept and raises an incident: money is never silently lost.
+//! - BO-5 The figures of a closed business day never change; late documents are shown as its correction.
 //!
 //! Must never: compute a price or change a receipt.
 

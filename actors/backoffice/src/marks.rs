@@ -1,4 +1,4 @@
-//! Words of the tables of marked units.
+//! States of a marked unit, as stored.
 
 pub(crate) const SOLD: &str = "sold";
 pub(crate) const RETURNED: &str = "returned";

@@ -1,8 +1,7 @@
-//! The trade as it is now: today's sales, the stores and their links, what needs attention. One actor reads it for all
-//! pages.
+//! The live overview: today's sales, stores and their links, and what needs attention. One actor polls for all pages.
 //!
-//! Owns nothing durable: a restart reads everything again. The link wakes it after each commit, and it also looks every
-//! few seconds; those who watch get the newest view and miss nothing but what was overtaken.
+//! It has no persistent state: a restart reads everything again. It refreshes after each commit of the link and every
+//! few seconds. Watchers get the latest view and may skip intermediate ones.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -29,15 +28,15 @@ use crate::incidents;
 use crate::tills::{self, TillState};
 use crate::today::Today;
 
-/// How often it looks without a ring, so that a store that went away is seen.
+/// Refresh interval when nothing is committed, so that a store going offline is noticed.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
-/// After a ring, changes gather for this long before the next look: a replay commits hundreds of times a second.
+/// Minimum pause between refreshes: a replay commits hundreds of times a second.
 const GATHER: Duration = Duration::from_millis(500);
-/// A look may take a twentieth of the time: a chain of thousands of stores is shown some seconds late.
+/// Limits refreshing to a twentieth of the time, so a chain of thousands of stores is shown a few seconds late.
 const PAUSE_TIMES: u32 = 20;
-/// Once in this many looks all sums are read again: those that were rebuilt come without news of a till.
+/// All totals are reloaded once in this many refreshes, because a rebuild changes them without any till activity.
 const ALL_AGAIN: u64 = 100;
-/// A link actor that is busy is shown as it last was.
+/// If the link actor takes longer to answer, its last status is shown.
 const ASK_WITHIN: Duration = Duration::from_secs(1);
 
 /// A store as the head office sees it now.
@@ -46,7 +45,7 @@ pub struct StoreNow {
     pub code: String,
     pub link: Option<PeerStatus>,
     pub tills: Vec<TillState>,
-    /// The business day that runs there.
+    /// The store's current business day.
     pub day: NaiveDate,
     pub sold: Sold,
 }
@@ -56,19 +55,19 @@ impl StoreNow {
         self.link.as_ref().is_some_and(|link| link.connected)
     }
 
-    /// Documents that it has and this database has not, as far as it is known.
+    /// How many of its documents have not arrived yet, as far as is known.
     pub fn unsent(&self) -> u64 {
         self.link.as_ref().map_or(0, |link| link.lag + link.pending)
     }
 }
 
-/// Everything at one moment.
+/// A snapshot of the whole chain.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TradeNow {
-    /// The first and the last of the business days that run in the stores.
+    /// The earliest and latest current business day among the stores.
     pub days: (NaiveDate, NaiveDate),
     pub offset_s: i32,
-    /// By the hour of each store's own clock.
+    /// Keyed by each store's local hour.
     pub by_hour: BTreeMap<i64, Sold>,
     pub stores: Vec<StoreNow>,
     pub incidents: u64,
@@ -93,10 +92,9 @@ impl TradeNow {
     }
 }
 
-/// Tells the links that other processes of the head office hold.
+/// Returns the links held by other processes of the head office.
 pub type Elsewhere = Arc<dyn Fn() -> Vec<PeerStatus> + Send + Sync>;
 
-/// What it reads from.
 #[derive(Clone)]
 pub struct TradePorts {
     pub database: Database,
@@ -125,7 +123,7 @@ pub struct TradeWatchState {
     pub last_error: Option<String>,
 }
 
-/// Look again. Sender: its own timer and bell. Answer: none. Repeat: yes.
+/// Refresh. Sender: its own timer and bell. Answer: none. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
 struct Look;
@@ -211,7 +209,7 @@ async fn look(
     }
     for link in links {
         let store = stores.entry(link.name.clone()).or_default();
-        // A store that went to another gateway is known to both.
+        // A store that moved to another gateway is reported by both.
         let newest = |link: &PeerStatus| (link.connected, link.since_ms);
         if store.link.as_ref().is_none_or(|known| newest(known) < newest(&link)) {
             store.link = Some(link);

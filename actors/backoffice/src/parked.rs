@@ -1,7 +1,7 @@
 //! States of a parked receipt.
 
-/// Nobody has it.
+/// Available to any till.
 pub(crate) const PARKED: &str = "parked";
-/// A till has it and has not said yet what it made of it.
+/// Taken by a till that has not reported the recall yet.
 pub(crate) const TAKEN: &str = "taken";
 pub(crate) const RECALLED: &str = "recalled";

@@ -1,4 +1,4 @@
-//! Rows of people and their sessions. Passwords and tokens are checked by the pages, not here.
+//! Storage of user accounts and sessions. Passwords and tokens are checked by the pages, not here.
 
 use migrations::entity::{session, user_account};
 use sea_orm::sea_query::OnConflict;
@@ -20,7 +20,7 @@ pub async fn find(database: &impl ConnectionTrait, name: &str) -> Result<Option<
     user_account::Entity::find_by_id(name).one(database).await
 }
 
-/// Add an account or change it. Its open sessions end: a new password or role holds at once.
+/// Add or update an account. Its sessions end, so a new password or role takes effect at once.
 pub async fn put(database: &impl ConnectionTrait, account: Account) -> Result<(), DbErr> {
     use user_account::Column;
     session::Entity::delete_many().filter(session::Column::UserName.eq(&account.name)).exec(database).await?;
@@ -47,7 +47,7 @@ pub async fn open_session(
     Ok(())
 }
 
-/// The account of a session that has not ended, if it may still sign in.
+/// The account of an unexpired session, if it is still enabled.
 pub async fn of_session(
     database: &impl ConnectionTrait,
     token_hash: &[u8],

@@ -1,7 +1,7 @@
 //! Rebuild: compute all sums again from the receipts, compare, and correct what differs.
 //!
-//! One store at a time, in a transaction of its own, so memory and the time that writers wait stay bounded. The sums of
-//! a month whose receipts were put away are all that is left of it: they stay as they are.
+//! Each store gets its own transaction, which bounds memory and the time that writers wait. The totals of a month whose
+//! receipts were archived cannot be recomputed, so they are left alone.
 
 use std::collections::BTreeMap;
 
@@ -34,16 +34,14 @@ pub enum RebuildError {
     Unreadable { uid: String, store: String, reason: String },
 }
 
-/// What is looked at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
     /// Months that have receipts, of any store.
     MonthsWithReceipts,
-    /// All: a sum without a receipt is wrong.
+    /// All months: a total without receipts counts as wrong.
     Everything,
 }
 
-/// What was found.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Rebuilt {
     pub receipts: u64,
@@ -51,7 +49,7 @@ pub struct Rebuilt {
     pub differences: u64,
     /// Months that have sums and no receipts, as "2026-05".
     pub put_away: Vec<String>,
-    /// The first of them, one sentence each.
+    /// The first differences, one sentence each.
     pub told: Vec<String>,
 }
 
@@ -64,7 +62,7 @@ impl Rebuilt {
     }
 }
 
-/// Compare all stores, and with `repair` put the computed sums in the place of those that differ.
+/// Check all stores. With `repair`, replace wrong totals with the recomputed ones.
 pub async fn rebuild(database: &Database, repair: bool, scope: Scope) -> Result<Rebuilt, RebuildError> {
     let away = match scope {
         Scope::MonthsWithReceipts => put_away(&database.reader).await?,
@@ -114,7 +112,7 @@ async fn put_away(database: &impl ConnectionTrait) -> Result<Vec<NaiveDate>, DbE
     Ok(away)
 }
 
-/// What tables of sums have of a store, except of months that were put away.
+/// Selects a store's totals, except for archived months.
 fn of_store(store: &str, away: &[NaiveDate]) -> Condition {
     let day = || Expr::col("business_day");
     let outside = |month: &NaiveDate| day().lt(*month).or(day().gte(*month + Months::new(1)));
@@ -179,7 +177,7 @@ async fn compare(
         .map(|row| ((key(row.business_day), row.till, row.hour), sums(row.receipts, row.sales, row.returns, row.vat)));
     differ("sales_hour", stored.collect(), &totals.hours, rebuilt);
 
-    // The name of an item is what the newest receipt called it; it is not a sum.
+    // The item name is copied from the latest receipt, not summed, so it is not compared.
     let nameless = |quantity, sums| ItemSums { name: String::new(), quantity, sums };
     let rows = sales_item::Entity::find().filter(theirs()).all(transaction).await?.into_iter();
     let stored = rows.map(|row| {

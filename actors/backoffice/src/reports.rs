@@ -1,4 +1,4 @@
-//! Reports: one file a report, one line in [`all`]. The page, the command, the exports and the menu come from the list.
+//! Reports. Each has a file and a line in [`all`], from which its page, command, exports and menu entry follow.
 
 pub mod audit;
 pub mod cancelled;
@@ -16,14 +16,14 @@ use futures_util::future::BoxFuture;
 use sea_orm::{DatabaseConnection, DbErr};
 use web::report::Table;
 
-/// What a report is asked for. Days are business days, both ends included.
+/// Days are business days, both ends included.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Arguments {
     pub by: Option<String>,
     pub from: Option<NaiveDate>,
     pub to: Option<NaiveDate>,
     pub store: Option<String>,
-    /// What only some reports take, by name: see [`Report::takes`].
+    /// Report-specific parameters; see [`Report::takes`].
     pub more: BTreeMap<String, String>,
 }
 
@@ -34,7 +34,7 @@ impl Arguments {
     }
 }
 
-/// Something that only some reports can be asked for.
+/// A report-specific parameter and its allowed values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Choice {
     pub name: &'static str,
@@ -67,13 +67,12 @@ pub enum ReportError {
 
 type Run = for<'a> fn(&'a DatabaseConnection, &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>>;
 
-/// A report: its name in commands, and how it is made.
 #[derive(Clone, Copy, Debug)]
 pub struct Report {
     pub name: &'static str,
-    /// What it can be made by, the usual one first; empty: it has one shape.
+    /// The supported groupings, default first; empty if there is no choice.
     pub by: &'static [&'static str],
-    /// What it can be asked for besides days and a store.
+    /// Its parameters besides the period and the store.
     pub takes: &'static [Choice],
     run: Run,
 }
@@ -110,7 +109,7 @@ impl Report {
     }
 }
 
-/// All reports. `store_sales` is the same as `sales`, asked of a store's own database.
+/// All reports. `store_sales` is `sales` run on a store's own database.
 pub fn all() -> &'static [Report] {
     &[
         sales::SALES,
@@ -131,7 +130,7 @@ pub fn find(name: &str) -> Result<&'static Report, ReportError> {
         .ok_or_else(|| ReportError::NoSuchReport { name: name.to_owned(), known: names() })
 }
 
-/// For a person who must choose one.
+/// All names, for help and error messages.
 pub fn names() -> String {
     all().iter().map(|report| report.name).collect::<Vec<_>>().join(", ")
 }

@@ -1,6 +1,6 @@
-//! What each store of a chain has sold on the business day that runs there: over several zones "today" is not one day.
+//! Each store's sales on its current business day. Across time zones, "today" is not a single date.
 //!
-//! Sums are read again only for stores whose tills sent something, and for those where a day begins.
+//! Totals are reloaded only for stores whose tills sent something or whose day has changed.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use tokio::sync::watch;
 use crate::days::{self, Sold};
 use crate::tills::TillState;
 
-/// Stores, or shifts, of one question.
+/// Stores or shifts per query.
 const AT_ONCE: usize = 200;
 
 /// A store's business day, with its sums by the hour.
@@ -30,7 +30,7 @@ impl StoreDay {
     }
 }
 
-/// The running days of all stores that have tills. Empty: everything is read at the next look.
+/// The current day of every store that has tills. Reset it to force a full reload.
 #[derive(Debug, Default)]
 pub struct Today {
     stores: BTreeMap<String, Known>,
@@ -43,7 +43,7 @@ struct Known {
     today: StoreDay,
 }
 
-/// By the last shifts of a store's tills.
+/// Derived from the latest shift of each of the store's tills.
 #[derive(Clone, Copy, Debug)]
 struct StoreClock {
     offset: FixedOffset,
@@ -54,14 +54,13 @@ struct StoreClock {
 impl StoreClock {
     fn day(self, now: DateTime<FixedOffset>) -> NaiveDate {
         let local = now.with_timezone(&self.offset).date_naive();
-        // A shift that goes on after midnight sells for the day on which it began. A forgotten one does not hold up the
-        // day.
+        // A shift that runs past midnight keeps its opening day. One left open for longer is ignored.
         self.open.filter(|open| *open >= local - Days::new(1)).unwrap_or(local)
     }
 }
 
 impl Today {
-    /// Look at what `tills`, which are all of the chain, have brought since the last time.
+    /// Refresh whatever changed since the last call. `tills` must be all tills of the chain.
     pub async fn look(
         &mut self,
         database: &DatabaseConnection,
@@ -78,7 +77,7 @@ impl Today {
             by_store.iter().filter(|(store, tills)| sent(store, tills)).flat_map(|(_, tills)| tills).collect();
         let mut clocks = clocks(database, &senders, *now.offset()).await?;
 
-        // A day may begin even where nobody has sent anything.
+        // A new day may have begun in a store that sent nothing.
         for (store, known) in &self.stores {
             if known.clock.day(now) != known.today.day {
                 clocks.entry(store.clone()).or_insert(known.clock);
@@ -146,7 +145,7 @@ async fn sums(
     Ok(sums)
 }
 
-/// The zone of the chain in which a day ends last. None: there has been no shift.
+/// The chain's time zone in which the day ends last; `None` before the first shift.
 pub async fn last_zone(database: &DatabaseConnection) -> Result<Option<FixedOffset>, DbErr> {
     let sql = "SELECT MIN(s.offset_s) FROM till_state t JOIN shift s ON s.store = t.store AND s.till = t.till AND s.shift = t.shift";
     let row = database.query_one_raw(Statement::from_string(database.get_database_backend(), sql)).await?;
@@ -154,7 +153,7 @@ pub async fn last_zone(database: &DatabaseConnection) -> Result<Option<FixedOffs
     Ok(offset_s.and_then(|seconds| FixedOffset::east_opt(i32::try_from(seconds).ok()?)))
 }
 
-/// A shift opens in `zone`: the chain's day does not end before it ends there.
+/// Call when a shift opens in `zone`, so that the chain's day does not end before it ends there.
 pub fn ends_later(last_zone: &watch::Sender<Option<FixedOffset>>, zone: FixedOffset) {
     last_zone.send_if_modified(|last| {
         let later = last.is_none_or(|last| zone.local_minus_utc() < last.local_minus_utc());

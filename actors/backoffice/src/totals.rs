@@ -17,7 +17,7 @@ use sea_orm::{DbErr, Value};
 
 use crate::bulk::{self, Shape};
 
-/// The number that stands for goods without VAT in the column of rates.
+/// The value of the rate column for goods without VAT.
 const RATE_NONE: i64 = -1;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -59,11 +59,11 @@ pub(crate) struct Totals {
     pub(crate) items: BTreeMap<(Day, String), ItemSums>,
     pub(crate) tenders: BTreeMap<(Day, String), Sums>,
     pub(crate) rates: BTreeMap<(Day, i64), Sums>,
-    /// By card or phone, and by what is counted: [`MONEY`], or the points of a programme.
+    /// Keyed by card or phone and by asset: [`MONEY`] or a points programme.
     pub(crate) customers: BTreeMap<(Day, String, i64), Sums>,
 }
 
-/// Stands for money where programmes have their numbers.
+/// The asset number for money; all others are programmes.
 pub const MONEY: i64 = 0;
 
 pub(crate) fn rate_number(rate: VatRate) -> i64 {

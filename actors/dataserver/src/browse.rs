@@ -1,4 +1,4 @@
-//! Looking into the catalogue of the head office, page by page, for people.
+//! Paged queries on the head office's catalogue.
 
 use domain::ids::StoreId;
 use messages::codec::from_body;
@@ -12,9 +12,8 @@ use serde_json::Value;
 use crate::requests::SettingsKey;
 use crate::sections::SectionKind;
 
-/// Rows of one page.
 pub const PAGE_ROWS_MAX: usize = 200;
-/// Rows that a search by name looks through before it gives the page it has: a tenth of a second of reading.
+/// A search by name stops after scanning this many rows (about 0.1 s) and returns what it has found.
 pub const SEARCHED_ROWS_MAX: u64 = 20_000;
 /// Rows read at once while searching.
 const SEARCH_STEP_ROWS: u64 = 2_000;
@@ -25,12 +24,12 @@ pub struct ItemPage {
     pub items: Vec<Item>,
     /// Where the next page begins; `None` at the end.
     pub next_after: Option<String>,
-    /// The search stopped before it had a whole page: there may be more behind `next_after`.
+    /// The search stopped before filling the page; there may be more matches after `next_after`.
     pub cut_short: bool,
 }
 
-/// Items whose codes begin with `code_prefix` and whose names have `name_part` in them (letters of both cases are the
-/// same), after the code `after`.
+/// Items after the code `after` whose code starts with `code_prefix` and whose name contains `name_part`, ignoring the
+/// case of the name.
 pub async fn items(
     db: &DatabaseConnection,
     code_prefix: &str,
@@ -80,7 +79,7 @@ pub async fn barcode_rules(db: &DatabaseConnection) -> Result<Vec<BarcodeRule>, 
     rows_after(db, BARCODE_RULES, "", None, PAGE_ROWS_MAX as u64).await?.iter().map(body).collect()
 }
 
-/// Operators by number, a page after the number `after`.
+/// A page of operators, ordered by number, starting after `after`.
 pub async fn operators(db: &DatabaseConnection, after: Option<&str>, limit: usize) -> Result<Vec<Operator>, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX) as u64;
     rows_after(db, OPERATORS, "", after, limit).await?.iter().map(body).collect()
@@ -91,13 +90,13 @@ pub async fn operator(db: &DatabaseConnection, number: &str) -> Result<Option<Op
     row.filter(|row| !row.deleted).map(|row| body(&row)).transpose()
 }
 
-/// Keys of settings of the tills that were published, a page after the key `after`: "cash", "cash/S0012".
+/// A page of the keys of published till settings ("cash", "cash/S0012"), starting after `after`.
 pub async fn till_settings(db: &DatabaseConnection, after: Option<&str>, limit: usize) -> Result<Vec<String>, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX) as u64;
     Ok(rows_after(db, TILL_SETTINGS, "", after, limit).await?.into_iter().map(|row| row.key).collect())
 }
 
-/// A section as it was published for just this place; `None` if it was not.
+/// The section published for exactly this store, or for the chain. There is no fallback.
 pub async fn till_section(
     db: &DatabaseConnection,
     section: SectionKind,
@@ -122,7 +121,7 @@ async fn rows_after(
 ) -> Result<Vec<Model>, DbErr> {
     let mut select = Entity::find().filter(Column::Dataset.eq(dataset)).filter(Column::Deleted.eq(false));
     if !prefix.is_empty() {
-        // The largest character closes the range, so that the key's own index is walked and nothing else.
+        // Express the prefix as a range, so that the query is a scan of the key's index.
         select = select.filter(Column::Key.gte(prefix)).filter(Column::Key.lt(format!("{prefix}\u{10ffff}")));
     }
     if let Some(after) = after {

@@ -1,4 +1,4 @@
-//! Commands that show and change what the tills must know.
+//! Commands for items, operators and till settings.
 
 mod import;
 mod operators;

@@ -1,8 +1,8 @@
-//! A file of items, read row by row.
+//! Reads a CSV file of items row by row.
 //!
-//! The first line names the columns of [`FIELDS`], in any order; those of needed fields must be there. Columns are
-//! separated by `,` or `;`, and barcodes of an item by `|`. In a file with `;`, amounts and weights may have a decimal
-//! comma. UTF-8, with or without its mark.
+//! The header names columns of [`FIELDS`] in any order and must include the required ones. Columns are separated by `,`
+//! or `;`, and an item's barcodes by `|`. With `;`, amounts and weights may use a decimal comma. The encoding is UTF-8,
+//! with or without a byte order mark.
 
 use std::collections::HashMap;
 use std::fs::File;
@@ -25,26 +25,25 @@ use crate::invalid::Invalid;
 use crate::requests::PublishError;
 
 const UTF8_MARK: &[u8] = b"\xef\xbb\xbf";
-/// Longest first line, in bytes: more is not a list of our columns.
+/// No valid header is longer.
 const HEADER_BYTES_MAX: u64 = 4096;
 
 fn unreadable(name: &str, error: impl std::fmt::Display) -> PublishError {
     PublishError::Refused(format!("{name} cannot be read: {error}"))
 }
 
-/// Of the columns of one field: only a range has two.
+/// The column indexes of a field; only a range has two.
 type Places = [Option<usize>; 2];
 
-/// The rows of a file; each is an item, a bad row, or the end of reading.
 pub struct ItemRows {
     name: String,
     reader: csv::Reader<BufReader<File>>,
-    /// The fields that the file has, in their order, and where their columns stand.
+    /// The fields present in the file, with their column indexes.
     fields: Vec<(&'static Field, Places)>,
     width: usize,
     decimal_comma: bool,
     record: ByteRecord,
-    /// On which line each code stands, by its hash: a million codes themselves would not be small.
+    /// The line of each code seen so far, keyed by hash to save memory on a million codes.
     lines: HashMap<u64, u64>,
     hasher: RandomState,
     bytes_total: u64,
@@ -83,7 +82,7 @@ impl ItemRows {
         })
     }
 
-    /// Begin again with the first row of the same file.
+    /// Go back to the first row.
     pub fn rewind(&mut self) -> Result<(), PublishError> {
         let unreadable = |error: std::io::Error| unreadable(&self.name, error);
         let mut file = self.reader.get_ref().get_ref().try_clone().map_err(unreadable)?;
@@ -124,7 +123,7 @@ impl ItemRows {
         }
     }
 
-    /// What a row says of a field, as an item's JSON has it; `None` if it is left out.
+    /// The field's value in the current row as JSON; `None` if it is left out.
     fn value(&self, field: &Field, places: Places) -> Result<Option<Value>, Mistake> {
         let cell = |column: usize| {
             let bytes = places[column].and_then(|place| self.record.get(place)).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Putting an item that is already there: has it changed, and what did it cost before (DS-2, DS-5)?
+//! Updates an existing item: detects whether it changed and keeps its price history (DS-2, DS-5).
 
 use chrono::{DateTime, FixedOffset, TimeDelta};
 use messages::codec::{from_body, to_body};
@@ -6,12 +6,11 @@ use messages::v1::catalogue::{Item, PastPrice};
 
 use crate::rows::Row;
 
-/// How long a price that has ended is remembered: nobody brings goods back without a receipt later than that.
+/// How long an old price is kept. Returns without a receipt do not come later than this.
 const PAST_PRICES_KEPT: TimeDelta = TimeDelta::days(30);
 /// Most past prices of one item: with a new price every day they go back ten days.
 const PAST_PRICES_MAX: usize = 10;
 
-/// An item, and when it is put.
 pub(crate) struct PutItem {
     pub(crate) item: Item,
     pub(crate) now: DateTime<FixedOffset>,

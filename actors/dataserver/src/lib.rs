@@ -1,17 +1,17 @@
-//! The data server: what the chain's tills must know in order to sell, kept right at the head office.
+//! The data server: maintains, at the head office, the data that tills need in order to sell.
 //!
-//! One actor, the [`CataloguePublisher`](publisher::CataloguePublisher), is the only writer of the items, in-store
-//! barcode rules, operators and settings of the tills. What it writes are rows of datasets; the link carries them down
-//! by version, through stores that keep them as they are, into the catalogue of each till.
+//! One actor, the [`CataloguePublisher`](publisher::CataloguePublisher), is the only writer of items, in-store barcode
+//! rules, operators and till settings. It writes dataset rows, which the link replicates by version to the stores and,
+//! unchanged, to each till's catalogue.
 //!
 //! Invariants:
-//! - DS-1 What breaks a rule of `domain` is not published; the answer names the fact and the reason.
-//! - DS-2 What did not change is not published again, so a nightly file of the whole catalogue costs the tills nothing.
-//! - DS-3 A file with a bad row leaves the catalogue as it was, unless it was asked to leave bad rows out.
-//! - DS-4 The bell of the link rings after the commit, never before.
+//! - DS-1 Data that breaks a rule of `domain` is not published; the answer names the field and the reason.
+//! - DS-2 Unchanged rows are not published again, so a nightly import of the whole catalogue costs the tills nothing.
+//! - DS-3 A file with a bad row changes nothing, unless the caller asked to skip bad rows.
+//! - DS-4 The link is notified after the commit, never before.
 //! - DS-5 Earlier prices of an item are taken from what was published, never from the sender.
 //!
-//! Must never: keep a PIN or what a card says, or hold the database's writer for longer than one bounded transaction.
+//! Must never: store a PIN or card code in clear, or hold the database's writer beyond one bounded transaction.
 
 pub mod browse;
 pub mod commands;

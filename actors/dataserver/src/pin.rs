@@ -1,4 +1,4 @@
-//! PINs and cards: hashed once at the head office, verified at the tills, kept nowhere.
+//! PINs and cards are hashed at the head office and verified at the tills. They are never stored in clear.
 
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 #[error("the PIN cannot be hashed: {0}")]
 pub struct NotHashed(String);
 
-/// A PHC string of Argon2id. It takes a twentieth of a second: keep it off a thread that others wait for.
+/// An Argon2id PHC string. Hashing takes about 50 ms, so do not call this on an actor's thread.
 pub fn hash(pin: &str) -> Result<String, NotHashed> {
     Argon2::default()
         .hash_password(pin.as_bytes())
@@ -20,8 +20,8 @@ pub fn verify(pin: &str, pin_hash: &str) -> bool {
     Argon2::default().verify_password(pin.as_bytes(), pin_hash).is_ok()
 }
 
-/// What an operator's `card_hash` is: SHA-256, in hex, of the text that the card says. A card is long and random where
-/// a PIN is short, so it is found by its hash and needs no slow one.
+/// The hex SHA-256 of a card's code. Unlike a PIN, the code is long and random, so a fast hash is safe and lets tills
+/// look the card up by it.
 pub fn card_hash(card: &str) -> String {
     Sha256::digest(card.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -1,8 +1,8 @@
-//! The publisher: the single writer of what the chain sells, by which labels, by whom, and how its tills behave.
+//! The publisher: the single writer of items, barcode rules, operators and till settings.
 //!
-//! Its requests come from the console, REST and exchange. It keeps DS-1 to DS-5. An import goes on in turns of a few
-//! thousand rows, so that a price corrected by hand does not wait for a file of a million. A restart keeps what was
-//! published and forgets a running import: import the file again, and only what is missing is published.
+//! It serves pages, REST and commands, and upholds DS-1 to DS-5. An import runs in chunks of a few thousand rows, so a
+//! manual price change does not wait for a million-row file. A restart keeps what was published and abandons a running
+//! import; importing the file again publishes only the rest.
 
 mod operators;
 mod settings;
@@ -31,16 +31,15 @@ use crate::rows::{self, Written};
 use crate::rules;
 use turns::Import;
 
-/// What the publisher needs of its node.
 #[derive(Clone, derive_more::Debug)]
 #[debug("PublisherPorts")]
 pub struct PublisherPorts {
     pub database: Database,
-    /// When a price ends.
+    /// Timestamps price changes.
     pub clock: Clock,
     /// Tells the link that there is something new.
     pub bell: Arc<dyn Fn() + Send + Sync>,
-    /// The progress of the import, for everybody who watches.
+    /// Import progress.
     pub imports: watch::Sender<ImportView>,
 }
 
@@ -51,7 +50,6 @@ pub struct CataloguePublisher {
     import: Option<Import>,
 }
 
-/// A dataset as it is published.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct DatasetState {
     pub version: u64,
@@ -126,7 +124,7 @@ enum Change {
 }
 
 impl CataloguePublisher {
-    /// Write, commit, remember, ring: the only way in which a dataset changes.
+    /// The only way a dataset changes: write, commit, update the counters, notify the link.
     async fn publish(&mut self, dataset: &'static str, change: Change) -> Result<Published, PublishError> {
         let written = self.write(dataset, change).await.map_err(not_stored)?;
         let state = self.datasets.entry(dataset).or_default();

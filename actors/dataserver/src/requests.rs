@@ -1,4 +1,4 @@
-//! What the publisher is told, and what it answers.
+//! The publisher's requests and answers.
 
 use std::path::PathBuf;
 
@@ -9,24 +9,24 @@ use serde::Serialize;
 
 use crate::invalid::Invalid;
 
-/// Rows of one request: one transaction, and one delta that a till keeps whole.
+/// Limit per request, which is one transaction and one delta that a till applies atomically.
 pub const ROWS_MAX: usize = 10_000;
-/// Operators of one request: hashing a PIN takes a twentieth of a second on purpose.
+/// Limit per request: hashing a PIN deliberately takes about 50 ms.
 pub const OPERATORS_MAX: usize = 100;
 
-/// Put items into the catalogue, all or none. Their past prices are not read: the publisher knows them (DS-5).
+/// Add or update items, all or none. Their past prices are ignored: the publisher tracks those itself (DS-5).
 ///
-/// Sender: console, REST, exchange. Answer: what changed.
-/// Repeat: yes; what is the same is not published again.
+/// Sender: console, REST. Answer: what changed.
+/// Repeat: yes; unchanged items are not published again.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "Result<Published, PublishError>")]
 pub struct PutItems {
     pub items: Vec<Item>,
 }
 
-/// Take items out of the catalogue; those that are not there are skipped.
+/// Remove items from the catalogue. Unknown codes are skipped.
 ///
-/// Sender: console, REST, exchange. Answer: what changed.
+/// Sender: console, REST. Answer: what changed.
 /// Repeat: yes.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "Result<Published, PublishError>")]
@@ -44,16 +44,16 @@ pub struct PutBarcodeRules {
     pub rules: Vec<BarcodeRule>,
 }
 
-/// An operator with the PIN and the card in clear, on their way to being hashed.
+/// An operator whose PIN and card are not hashed yet.
 #[derive(Clone, derive_more::Debug)]
 pub struct NewOperator {
     pub number: OperatorNumber,
     pub name: String,
-    /// `None` leaves the PIN of an operator who is there already.
+    /// `None` keeps an existing operator's PIN.
     #[debug(skip)]
     pub pin: Option<String>,
     pub role: Role,
-    /// What the person's card says. `None` leaves the card as it is; empty text takes it away.
+    /// The card's code. `None` keeps the current card; an empty string removes it.
     #[debug(skip)]
     pub card: Option<String>,
 }
@@ -78,7 +78,7 @@ pub struct RemoveOperators {
     pub numbers: Vec<OperatorNumber>,
 }
 
-/// Which settings of the tills: a section, for all stores or for one.
+/// Identifies a section of the till settings, for all stores or for one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingsKey {
     pub section: String,
@@ -86,7 +86,7 @@ pub struct SettingsKey {
 }
 
 impl std::fmt::Display for SettingsKey {
-    /// As the key of the row.
+    /// The key of the dataset row.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match &self.store {
             Some(store) => write!(f, "{}/{store}", self.section),
@@ -98,12 +98,12 @@ impl std::fmt::Display for SettingsKey {
 /// Put a section of the settings of the tills.
 ///
 /// Sender: console, REST, command. Answer: what changed.
-/// Repeat: yes; what is the same is not published again.
+/// Repeat: yes; an unchanged section is not published again.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "Result<Published, PublishError>")]
 pub struct PutTillSettings {
     pub key: SettingsKey,
-    /// The section as `deploy/TILL-SETTINGS.md` has it.
+    /// In the format of `deploy/TILL-SETTINGS.md`.
     pub json: String,
 }
 
@@ -117,15 +117,15 @@ pub struct RemoveTillSettings {
     pub key: SettingsKey,
 }
 
-/// Begin to import a file of items. It is checked to its end before the first row is published.
+/// Start importing a file of items. The whole file is validated before the first row is published.
 ///
-/// Sender: console, exchange. Answer: at once; the progress is in [`ImportView`], for everybody who watches.
-/// Repeat: yes; while one runs the next is refused.
+/// Sender: console, REST, command. Answer: at once; progress is published as [`ImportView`].
+/// Repeat: yes, but it is refused while another import runs.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "Result<(), PublishError>")]
 pub struct ImportItems {
     pub file: PathBuf,
-    /// What people call the file, for messages.
+    /// The file name to show in messages.
     pub name: String,
     /// Publish the good rows and leave the bad ones out.
     pub skip_bad: bool,
@@ -171,14 +171,13 @@ pub struct ImportView {
     pub bad_rows: u64,
     /// The first of the bad rows, as `file:line column: why`.
     pub bad: Vec<Invalid>,
-    /// Why it failed.
     pub failure: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ImportPhase {
-    /// There was none since the start.
+    /// No import has run since the node started.
     #[default]
     None,
     Checking,

@@ -11,10 +11,10 @@ use sea_orm::{
 
 use crate::requests::Published;
 
-/// Keys of one question, well below the 32,766 values that SQLite takes.
+/// Keys per query, well below SQLite's limit of 32,766 bound values.
 const KEYS_ASKED_MAX: usize = 1_000;
 
-/// What a change did to the number of rows that are not removed.
+/// The result of a write, with its effect on the number of live rows.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Written {
     pub(crate) published: Published,
@@ -22,11 +22,11 @@ pub(crate) struct Written {
     pub(crate) removed: u64,
 }
 
-/// A row on its way in.
+/// A row to be written.
 pub(crate) trait Row {
     fn key(&self) -> &str;
 
-    /// What is kept where `old` is kept now: `old` itself if nothing has changed.
+    /// The body that replaces `old`. It must equal `old` if nothing has changed.
     fn body(&self, old: Option<&[u8]>) -> Vec<u8>;
 }
 
@@ -40,7 +40,7 @@ impl Row for (String, Vec<u8>) {
     }
 }
 
-/// Put those rows that are new or different.
+/// Write only new and changed rows.
 pub(crate) async fn put<R: Row>(
     transaction: &DatabaseTransaction,
     dataset: &'static str,
@@ -66,7 +66,7 @@ pub(crate) async fn put<R: Row>(
     Ok(Written { published: Published { version, changed, unchanged: all - changed }, added, removed: 0 })
 }
 
-/// Remove those rows that are there.
+/// Unknown keys are skipped.
 pub(crate) async fn remove(
     transaction: &DatabaseTransaction,
     dataset: &'static str,
@@ -81,13 +81,13 @@ pub(crate) async fn remove(
     Ok(Written { published: Published { version, changed, unchanged: all - changed }, added: 0, removed: changed })
 }
 
-/// A publisher in another process waits until this transaction ends: what is compared here stays as it is.
+/// Lock the dataset for this transaction, so that a publisher in another process cannot change the compared rows.
 async fn hold(transaction: &DatabaseTransaction, dataset: &str) -> Result<(), DbErr> {
     dataset_head::Entity::find_by_id(dataset.to_owned()).lock_exclusive().one(transaction).await?;
     Ok(())
 }
 
-/// The bodies of those rows that are there and not removed.
+/// The bodies of the live rows among `keys`.
 pub(crate) async fn live<'a, C: ConnectionTrait>(
     db: &C,
     dataset: &str,
@@ -107,7 +107,7 @@ pub(crate) async fn live<'a, C: ConnectionTrait>(
     Ok(bodies)
 }
 
-/// The bodies of all rows that are there and not removed.
+/// The bodies of all live rows.
 pub(crate) async fn all<C: ConnectionTrait>(db: &C, dataset: &str) -> Result<Vec<Vec<u8>>, DbErr> {
     let rows = Entity::find().filter(Column::Dataset.eq(dataset)).filter(Column::Deleted.eq(false)).all(db).await?;
     Ok(rows.into_iter().map(|row| row.body).collect())

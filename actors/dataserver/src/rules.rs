@@ -1,4 +1,4 @@
-//! The rules of `domain` on what is about to be published.
+//! Validates items, barcode rules and operators before they are published.
 
 use domain::item::{self, is_plain};
 use domain::mistake;
@@ -7,13 +7,10 @@ use messages::v1::catalogue::{BarcodeRule, Item};
 use crate::invalid::Invalid;
 use crate::requests::{NewOperator, PublishError};
 
-/// Longest number by which a person signs on, in characters.
 const OPERATOR_NUMBER_CHARS_MAX: usize = 20;
-/// Longest name of a person, in characters.
 const OPERATOR_NAME_CHARS_MAX: usize = 100;
-/// Longest PIN, in characters.
 const PIN_CHARS_MAX: usize = 32;
-/// Longest text of a person's card, in characters: the longest track of a magnetic stripe has 107.
+/// The longest track of a magnetic stripe has 107 characters.
 const CARD_CHARS_MAX: usize = 200;
 
 pub(crate) fn refuse_item(item: &Item) -> Result<(), Invalid> {

@@ -1,6 +1,6 @@
-//! The sections of the tills' settings: read from JSON, checked, and turned into the body that tills keep.
+//! Sections of the till settings: parsed from JSON, validated, and encoded for the tills.
 //!
-//! A field that a section does not have is refused: a misspelt limit would otherwise be no limit at all.
+//! Unknown fields are refused: a misspelt limit would otherwise mean no limit at all.
 
 mod checks;
 mod scales;
@@ -17,7 +17,7 @@ use serde_json::Value;
 use crate::invalid::Invalid;
 use checks::Check;
 
-/// A section by its name.
+/// A section's name and its type-erased conversions.
 #[derive(Clone, Copy, Debug)]
 pub struct SectionKind {
     pub name: &'static str,
@@ -26,7 +26,7 @@ pub struct SectionKind {
     defaults: fn() -> Value,
 }
 
-/// All of them, as pages list them.
+/// In the order in which pages list them.
 pub const SECTIONS: [SectionKind; 9] = [
     kind::<Roles>(),
     kind::<CashRules>(),
@@ -50,7 +50,7 @@ impl SectionKind {
         (self.body)(json)
     }
 
-    /// A published body for people.
+    /// Decode a published body to JSON.
     pub fn json(self, body: &[u8]) -> Result<Value, String> {
         (self.json)(body)
     }
@@ -68,7 +68,7 @@ const fn kind<S: Section + Check>() -> SectionKind {
 fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, Mistake> {
     let unreadable = |error: serde_json::Error| mistake!("", "bad-json", why = error);
     let given: Value = serde_json::from_str(json).map_err(unreadable)?;
-    // Read from the text once more, because only the text knows lines and columns.
+    // Parse the text again, not the value, so that errors have a line and column.
     let section: S = serde_json::from_str(json).map_err(unreadable)?;
     if let Some(field) = unknown_field(&given, &written(&section)) {
         return Err(mistake!("", "bad-field", given = field));
@@ -85,7 +85,7 @@ fn written<S: Section>(section: &S) -> Value {
     serde_json::to_value(section).unwrap_or_default()
 }
 
-/// The first field of `given` that was lost in reading.
+/// The first field of `given` that deserialising dropped.
 fn unknown_field(given: &Value, kept: &Value) -> Option<String> {
     match (given, kept) {
         (Value::Object(given), Value::Object(kept)) => given.iter().find_map(|(name, inside)| match kept.get(name) {

@@ -1,4 +1,4 @@
-//! An item, which is an article that is sold: what is known of it, the list of its fields, and what they may hold.
+//! A catalogue item: its data, the list of its fields, and their validation.
 //!
 //! Files, forms, pages and scripts are drawn from [`FIELDS`]. A new field is a line in [`Item`], [`Item::new`] and
 //! [`FIELDS`], and its limits in [`check`]; the head office enforces these, and every till may rely on them.
@@ -15,11 +15,10 @@ use crate::money::Money;
 use crate::quantity::{Quantity, Unit};
 use crate::vat::VatRate;
 
-/// Longest code, in characters: it stands in tables and on price tags.
+/// The code must fit in tables and on price tags.
 pub const CODE_CHARS_MAX: usize = 64;
 /// Longest name, in characters; a receipt prints it over several lines.
 const NAME_CHARS_MAX: usize = 256;
-/// Longest name of a group, in characters.
 pub const GROUP_CHARS_MAX: usize = 128;
 /// Longest barcode, in characters: more does not fit a linear symbol that a hand scanner reads.
 const BARCODE_CHARS_MAX: usize = 48;
@@ -29,14 +28,14 @@ const BARCODES_MAX: usize = 256;
 const PRICE_MAX: Money = Money::from_minor(100_000_000_000);
 /// In years; no law requires more.
 const MIN_AGE_MAX: u8 = 99;
-/// Heaviest wrapping: more than the goods that a counter scale takes.
+/// More than any counter scale can weigh.
 const TARE_MAX: Quantity = Quantity::from_thousandths(100_000);
 /// The longest that label scales can print.
 const SHELF_LIFE_DAYS_MAX: u16 = 9_999;
 /// Longest list of ingredients, in characters: the longest text that any label scale keeps.
 const INGREDIENTS_CHARS_MAX: usize = 1_000;
 
-/// What the head office publishes and every till sells by.
+/// Published by the head office to every till.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
     pub code: ItemCode,
@@ -47,7 +46,7 @@ pub struct Item {
     pub unit: Unit,
     #[serde(default)]
     pub barcodes: Vec<String>,
-    /// The number by which scales and price labels know it.
+    /// The item's number on scales and their labels.
     #[serde(default)]
     pub plu: Option<u32>,
     #[serde(default)]
@@ -64,7 +63,7 @@ pub struct Item {
     /// The cashier enters the price, between these two.
     #[serde(default)]
     pub open_price: Option<[Money; 2]>,
-    /// What is added with each piece, such as a bottle deposit.
+    /// An item added with each piece, such as a bottle deposit.
     #[serde(default)]
     pub deposit: Option<ItemCode>,
     /// Weight of its packaging, deducted at the till's scale.
@@ -73,10 +72,10 @@ pub struct Item {
     /// Shelf life in days from packing; printed by label scales.
     #[serde(default)]
     pub shelf_life_days: Option<u16>,
-    /// What it is made of, as printed on the labels of scales.
+    /// Printed on scale labels.
     #[serde(default)]
     pub ingredients: Option<String>,
-    /// What it sells is money on a gift card, or on the customer's prepaid account: the till asks for the number.
+    /// Selling it loads a gift card or the customer's prepaid account; the till asks for the number.
     #[serde(default)]
     pub gift_card: bool,
     /// Recent lower prices, newest first: a return without a receipt refunds the lowest.
@@ -127,21 +126,21 @@ fn yes() -> bool {
 pub struct Field {
     pub name: &'static str,
     pub kind: Kind,
-    /// It may not be left out.
+    /// The field is required.
     pub needed: bool,
 }
 
-/// What a field holds, and so how people write it.
+/// The type of a field, which determines how it is entered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     Text,
     Texts,
     Amount,
-    /// The lowest and the highest amount, under names of their own: both or none.
+    /// A range, entered in two columns with these names. Both or neither must be given.
     Amounts([&'static str; 2]),
     Vat,
     Unit,
-    /// Up to this number, which is the largest of its type.
+    /// An integer up to this maximum of its Rust type.
     Whole(u32),
     Flag,
     Hours,

@@ -122,7 +122,7 @@ impl Goods {
     }
 }
 
-/// What is known of the customer and the hour when a receipt is paid. Kept with the sale: its returns need the same.
+/// The customer's data and the time at payment. Stored with the sale, because its returns need the same facts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Facts {
     /// The business day.
@@ -140,10 +140,10 @@ pub struct Facts {
     /// The customer who referred this one.
     #[serde(default)]
     pub referred_by: Option<u64>,
-    /// What the customer already earned on this business day, as far as it is known here.
+    /// Points that the customer has already earned on this business day, as far as this node knows.
     #[serde(default)]
     pub earned_today: Money,
-    /// When campaigns last gave to this customer, as far as it is known here.
+    /// When each campaign last awarded points to this customer, as far as this node knows.
     #[serde(default)]
     pub given: Vec<Given>,
 }
@@ -161,12 +161,12 @@ pub struct Award {
     /// Name of the rule.
     pub rule: String,
     pub amount: Money,
-    /// The other customer who gets it; none: the buyer.
+    /// The recipient, if it is not the buyer.
     #[serde(default)]
     pub to: Option<u64>,
     /// The first day on which it can be spent.
     pub activates_on: NaiveDate,
-    /// The last one.
+    /// The last day on which it can be spent.
     #[serde(default)]
     pub expires_on: Option<NaiveDate>,
 }

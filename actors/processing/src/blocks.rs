@@ -1,4 +1,4 @@
-//! The number of the last block of a book, and a bell that rings when it grows.
+//! The number of a book's last block, with a notification when it grows.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -21,13 +21,13 @@ impl Blocks {
         self.last.load(Ordering::Acquire)
     }
 
-    /// It is durable.
+    /// Call once the block is durable.
     pub(crate) fn written(&self, number: u64) {
         self.last.store(number, Ordering::Release);
         self.bell.ring();
     }
 
-    /// Hears every block after the current one.
+    /// Subscribe to all blocks after the current one.
     pub fn ear(&self) -> Ear {
         self.bell.ear()
     }

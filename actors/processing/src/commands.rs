@@ -59,7 +59,7 @@ pub struct OfWallet {
     pub asset: Option<u32>,
 }
 
-/// The first of the two people that some actions need.
+/// The requester of an action that needs a second person's approval.
 #[derive(Clone, Debug, Args)]
 pub struct Asker {
     /// Who makes the request; somebody else must allow it.

@@ -1,5 +1,4 @@
-//! What people and programs do with customer accounts at the head office: the rules, texts and lists that pages,
-//! commands and the interface for programs share.
+//! Account operations at the head office: the rules, texts and tables shared by pages, commands and the REST API.
 //!
 //! Pages show lists in the visitor's language; files, commands and programs get them in [`english`].
 //!

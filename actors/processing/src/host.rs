@@ -1,9 +1,9 @@
-//! Between a machine and its store: what it wrote becomes a block, a loaded book becomes the machine again.
+//! Connects a state machine to its storage: seals its changes into blocks, and rebuilds it from a stored book.
 //!
-//! Pages of accounts are saved with the blocks, a few at a time and in rotation, so that a start replays one round of
-//! them and no more. A round is spread over enough postings to be cheap beside them.
+//! Pages of accounts are saved with the blocks, a few at a time in rotation, so that startup replays only the blocks
+//! since the last full round. A round is spread over enough postings to add little to their cost.
 //!
-//! Must never: let an answer out before its block is durable; that is up to the caller of [`Writer::seal`].
+//! Must never: answer before the block is durable. The caller of [`Writer::seal`] must ensure this.
 
 use domain::ledger::{Posting, decode, encode};
 
@@ -17,7 +17,7 @@ const ROUND_POSTINGS: u64 = 1_000_000;
 const PAGES_PER_BLOCK_MAX: u32 = 128;
 /// Approximate size of a posting without lots.
 const POSTING_BYTES_USUAL: usize = 192;
-/// The writer's own row: where the last complete round of pages began.
+/// The space of the writer's own row, which records where the last complete round of pages began.
 const OWN: u16 = 0;
 
 /// A block to be written.
@@ -25,16 +25,16 @@ const OWN: u16 = 0;
 pub struct Sealed {
     pub block: Block,
     pub pages: Vec<Page>,
-    /// What the block says, for the index of transfers.
+    /// The block's decoded postings, for the transfer index.
     pub postings: Vec<Posting>,
 }
 
-/// Makes blocks of what a machine wrote.
+/// Seals a machine's changes into blocks.
 #[derive(Clone, Debug, Default)]
 pub struct Writer {
     head: Head,
     rounds: Rounds,
-    /// Postings since the last page was saved, times pages.
+    /// Postings not yet matched by saved pages, multiplied by the page count.
     owed: u64,
     /// The node's elapsed time at the last block: the next start continues from there.
     elapsed_ms: u64,
@@ -49,8 +49,8 @@ impl Writer {
         self.elapsed_ms
     }
 
-    /// The next block with everything that the machine wrote; none: it wrote nothing. The block counts as written: if
-    /// writing it fails, discard writer and machine and load them again.
+    /// Seal the machine's changes into the next block; `None` if there are none. The writer assumes that the block gets
+    /// written: if that fails, discard both writer and machine and load them again.
     pub fn seal<M: Machine>(&mut self, machine: &mut M, now: Now) -> Option<Sealed> {
         let Changes { postings, mut rows } = machine.book_mut().take();
         if postings.is_empty() && rows.is_empty() {
@@ -109,8 +109,8 @@ impl<'m, M: Machine> Loader<'m, M> {
         self.machine.loaded();
         self.writer.head = head;
         self.writer.rounds.restart(head.number);
-        // What a run that ended early still had to save is saved by the next one: otherwise a machine that is switched
-        // off every night would replay all its days.
+        // Catch up on pages that the previous run did not save. Otherwise a node that is switched off every night would
+        // replay its whole history.
         self.writer.owed = self.replayed * u64::from(self.machine.book().ledger.pages());
         self.writer
     }

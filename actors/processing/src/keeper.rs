@@ -1,12 +1,9 @@
-//! The single writer of an account book: it takes what is waiting, lets the machine do it, writes one block, and then
-//! answers.
+//! The single writer of an account book: runs queued requests on the machine, writes one block, then answers them.
 //!
-//! While a block is being written the machine goes on working, and its results gather for the next block: so a busy
-//! book writes large blocks less often, and an idle one writes at once. Callers hold a [`Door`], which stays valid
-//! through restarts.
+//! Commits are grouped: while a block is being written, the machine works on the next one. A busy book writes fewer,
+//! larger blocks; an idle one writes at once. Callers hold a [`Door`], which stays valid across restarts.
 //!
-//! Must never: answer before the commit, or go on after a commit that may not have happened: it ends and is loaded
-//! again.
+//! Must never: answer before the commit, or continue after a commit of unknown outcome. It stops and reloads instead.
 
 mod making;
 mod opener;
@@ -38,11 +35,11 @@ use opener::Opener;
 
 pub use making::{Book, Making, Opening};
 
-/// Most questions that may wait for the writer; more are refused as busy.
+/// When the queue is full, requests are refused as busy.
 const QUEUE_MAX: usize = 8_192;
-/// Most questions in one block.
+/// Requests per block.
 const BATCH_MAX: usize = 4_096;
-/// Most postings in one block, approximately: the postings of one question are not split.
+/// Postings per block. The limit is approximate, because a request's postings are never split.
 const POSTINGS_MAX: u32 = 16_384;
 /// How often a caller that waits for the book to open checks it.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
@@ -62,7 +59,7 @@ type Work<M> = Box<dyn FnOnce(&mut M, Now) -> Answer + Send>;
 type Written = oneshot::Receiver<Result<crate::store::run::Run, StoreError>>;
 
 struct Job<M> {
-    /// Transfers that may be old: they are brought back into memory before the work.
+    /// Transfers to load from disk before the job runs, in case they have left memory.
     ids: Vec<TransferId>,
     run: Work<M>,
 }
@@ -71,12 +68,12 @@ struct Inside<M> {
     queue: mpsc::Sender<Job<M>>,
     store: Arc<dyn Store>,
     blocks: Blocks,
-    /// None: no other process can keep the book.
+    /// The lease; `None` if no other process can open the book.
     turn: Option<Arc<Turn>>,
 }
 
 impl<M> Inside<M> {
-    /// Whether the machine's knowledge is current, so that it may answer.
+    /// Whether the lease still holds, so that the machine's state is current and it may answer.
     fn is_current(&self) -> bool {
         self.turn.as_ref().is_none_or(|turn| turn.lasts())
     }
@@ -85,7 +82,7 @@ impl<M> Inside<M> {
 /// One bell per node: rung after a commit that has something for it.
 type Bells = Mutex<BTreeMap<NodeId, Bell>>;
 
-/// The way to an account book.
+/// A handle to an account book's writer.
 pub struct Door<M> {
     inside: Arc<ArcSwapOption<Inside<M>>>,
     bells: Arc<Bells>,
@@ -114,7 +111,7 @@ impl<M: Send + 'static> Door<M> {
         self.put(ids, work)?.await.map_err(|_| DoorError::Interrupted)
     }
 
-    /// The same, but the caller waits for the answer later: work is done in the order in which it was put.
+    /// Like [`Door::ask`], but returns the answer's receiver. Jobs run in the order in which they were queued.
     pub fn put<R: Send + 'static>(
         &self,
         ids: Vec<TransferId>,
@@ -134,12 +131,12 @@ impl<M: Send + 'static> Door<M> {
         Ok(answered)
     }
 
-    /// Whether this process keeps the book now.
+    /// Whether this process currently owns the book.
     pub fn is_open(&self) -> bool {
         self.inside.load().as_ref().is_some_and(|inside| inside.is_current())
     }
 
-    /// Wait until it does, at most this long.
+    /// Wait until the book is open, or the timeout passes.
     pub async fn opens_within(&self, within: Duration) {
         let opened = async {
             while !self.is_open() {
@@ -170,16 +167,16 @@ impl<M: Send + 'static> Door<M> {
 pub struct KeeperState {
     pub block: u64,
     pub accounts: u64,
-    /// Blocks and questions since the start.
+    /// Blocks written and requests answered since startup.
     pub blocks: u64,
     pub questions: u64,
     pub waiting: usize,
-    /// Of the last block.
+    /// How long the last block took to write.
     pub last_write_ms: u64,
     pub loaded_in_ms: u64,
 }
 
-/// The supervised actor: it loads the book and runs the writer beside it.
+/// The supervised actor: it loads the book and runs the writer as a task.
 pub struct Keeper<M: Machine + Send + 'static> {
     opener: Arc<Opener<M>>,
 }
@@ -228,7 +225,7 @@ impl<M: Machine + Send + 'static> Drop for Keeper<M> {
     }
 }
 
-/// A block that is being written, and what comes of it.
+/// A block being written, with the answers and notifications that wait for it.
 struct OnItsWay {
     append: BoxFuture<'static, Result<(), StoreError>>,
     number: u64,
@@ -254,7 +251,7 @@ struct Writing<M> {
     index: Index,
     /// The ledger has old ids, and forgets them once the index has them in a run.
     has_old_ids: bool,
-    /// The run that is being made.
+    /// The index run being built.
     sealing: Option<Written>,
     jobs: mpsc::Receiver<Job<M>>,
     started: Instant,
@@ -310,7 +307,7 @@ impl<M: Machine + Send + 'static> Writing<M> {
     async fn run(mut self) {
         let (mut waiting, mut fresh) = (VecDeque::new(), Vec::with_capacity(BATCH_MAX));
         let (mut answers, mut is_open) = (Vec::new(), true);
-        // What the start itself wrote.
+        // Commit any changes made during loading.
         let mut writing = self.seal(Vec::new());
         loop {
             let now = self.now();
@@ -321,7 +318,7 @@ impl<M: Machine + Send + 'static> Writing<M> {
             }
             if writing.is_none() && !answers.is_empty() {
                 writing = self.seal(std::mem::take(&mut answers));
-                // Questions that changed nothing are answered already.
+                // Read-only requests have already been answered.
                 if writing.is_none() {
                     continue;
                 }
@@ -341,8 +338,7 @@ impl<M: Machine + Send + 'static> Writing<M> {
         }
     }
 
-    /// The block of everything that the machine did since the last one. None: it changed nothing, and the callers are
-    /// answered.
+    /// Start writing the machine's changes as a block. If there are none, answer the callers and return `None`.
     fn seal(&mut self, answers: Vec<Answer>) -> Option<OnItsWay> {
         let began = Instant::now();
         let now = self.now();
@@ -362,7 +358,7 @@ impl<M: Machine + Send + 'static> Writing<M> {
     }
 
     /// # Panics
-    /// If the block could not be written: what the machine knows may not be in the book. The supervisor loads it again.
+    /// If the write failed, since memory and disk may now differ. The supervisor reloads the book.
     fn written(&mut self, (block, result): (OnItsWay, Result<(), StoreError>)) {
         if let Err(error) = result {
             panic!("the account book was not written: {error}");
@@ -391,7 +387,7 @@ impl<M: Machine + Send + 'static> Writing<M> {
         });
     }
 
-    /// Old ids leave memory once a run on disk has them. Runs are built beside the writer.
+    /// Drop old ids from memory once an index run on disk has them. Runs are built in the background.
     fn make_run(&mut self) {
         if !self.has_old_ids {
             return;
@@ -418,7 +414,7 @@ impl<M: Machine + Send + 'static> Writing<M> {
 
     async fn remember(&mut self, ids: &[TransferId]) {
         for id in ids {
-            // The index first: it knows that most ids are new without searching memory.
+            // Ask the index first: it rules out most ids without a lookup in the ledger.
             if !self.index.maybe(*id) || self.machine.book().ledger.known(*id).is_some() {
                 continue;
             }

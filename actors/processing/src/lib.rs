@@ -3,7 +3,7 @@
 //! A commit is one block: the postings of a batch and the rows that changed. Answers and messages leave only after
 //! their block is durable, so everything that was ever answered is in the book.
 //!
-//! Must never: decide by a wall clock, or post to a book that does not hold what was answered before.
+//! Must never: base a decision on the wall clock, or post to a book that has lost acknowledged operations.
 
 pub mod blocks;
 pub mod commands;

@@ -1,4 +1,4 @@
-//! A store's connection to its root: the store's messages go up as questions, the root's come back as answers.
+//! A store's connection to the root. The store's messages travel as requests, the root's as responses.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,11 +14,11 @@ use crate::machine::subordinate::Subordinate;
 use crate::machine::wire::{Answered, Envelope, Reply, ToRoot};
 use domain::ledger::TransferId;
 
-/// Time limit of an answer that does not wait for news.
+/// Timeout of an ordinary request.
 pub const ANSWER_WITHIN: Duration = Duration::from_millis(1_500);
-/// An answer that waits for news takes less than the time that the line allows for a question.
+/// Timeout of a long poll. It is shorter than the link's own request timeout.
 pub const NEWS_WITHIN: Duration = Duration::from_millis(2_500);
-/// Most rounds of one talk: a store that was offline for a month has this much to say, and continues in the next talk.
+/// Round trips per exchange: about a month's backlog of an offline store. The rest goes in the next exchange.
 const ROUNDS_MAX: usize = 512;
 
 /// Carries a body to the root and its answer back. Messages may be lost, repeated or delayed.
@@ -42,7 +42,7 @@ pub enum TalkError {
     Body(#[from] messages::codec::BodyError),
 }
 
-/// Talks for one store.
+/// Exchanges a store's messages with the root.
 #[derive(Clone)]
 pub struct Talk {
     pub door: Door<Subordinate>,

@@ -1,12 +1,12 @@
-//! Root and subordinates as pure machines: what they are told, what they write down, what they say.
+//! The root and its subordinates (the stores) as pure state machines.
 //!
-//! A machine is given an input and a [`Now`]; it changes itself, gathers what has to be written in its [`Book`], and
-//! answers. The shell writes the book's changes as one block and only then lets the answers go. A machine rebuilt from
-//! what was written equals the machine that wrote it.
+//! A machine takes an input and a [`Now`], updates its state, collects pending writes in its [`Book`], and answers. The
+//! shell commits the writes as one block before it releases the answers. A machine rebuilt from the stored blocks
+//! equals the one that wrote them.
 //!
 //! Invariants (numbers of the simulator's checks):
-//! - I4 A store spends from rights alone: grants applied here less what was spent and given back; never below zero.
-//! - I6 An operation is posted once, wherever and however often it comes from.
+//! - I4 A store spends only its rights: grants applied, less what it spent or returned. They never go below zero.
+//! - I6 An operation is posted once, however often and by whatever route it arrives.
 //! - I7 For each of the two logs between a store and the root, one side's copy is a prefix of the other's.
 //! - I8 Incarnations and epochs only grow.
 //!
@@ -29,7 +29,7 @@ use domain::ledger::transfer::{Day, Moment, Slice};
 
 use crate::store::{Row, StoreError};
 
-/// A place of the chain that keeps an account book. The root is 0.
+/// A node that keeps an account book. The root is 0.
 pub type NodeId = u32;
 pub const ROOT: NodeId = 0;
 
@@ -37,8 +37,8 @@ pub const ROOT: NodeId = 0;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Now {
     pub moment: Moment,
-    /// Milliseconds since 1970 by this node's clock, which may be wrong: shown to people, and the first part of ids, so
-    /// that ids made one after another lie together on disk. No rule depends on it.
+    /// Unix milliseconds by this node's clock, which may be wrong. Used for display and as the prefix of ids, so that
+    /// consecutive ids are adjacent on disk. No rule depends on it.
     pub wall_ms: i64,
 }
 
@@ -46,7 +46,7 @@ pub struct Now {
 pub trait Machine {
     fn book(&self) -> &Book;
     fn book_mut(&mut self) -> &mut Book;
-    /// A row as of the last block, when the book is loaded.
+    /// Restore one row, as of the last block, while the book is loading.
     fn load_row(&mut self, row: &Row) -> Result<(), StoreError>;
     /// Spaces of rows that are read on demand, because they grow for ever.
     fn unloaded(&self) -> &'static [u16] {
@@ -60,7 +60,7 @@ pub trait Machine {
     }
 }
 
-/// An operation that no till made: its id is derived from what it is about, so a repetition is the same operation.
+/// The id of an operation that no till created. It is derived from its subject, so a repeat gets the same id.
 pub fn derived(now: Now, about: &[&[u8]]) -> OperationId {
     let time = (now.wall_ms.max(0) as u128 & 0xFFFF_FFFF_FFFF) << 80;
     OperationId::from_uuid(time | hash(about) >> 48)
@@ -88,7 +88,7 @@ pub fn date_of(day: Day) -> Option<NaiveDate> {
     NaiveDate::from_num_days_from_ce_opt(day.checked_add(EPOCH_DAYS_FROM_CE)?)
 }
 
-/// The first of these parts of lots, up to an amount.
+/// Take slices of lots in order, up to `amount`.
 pub(crate) fn first_of(parts: impl Iterator<Item = Slice>, amount: i64) -> Vec<Slice> {
     let mut left = amount;
     let mut chosen = Vec::new();

@@ -1,4 +1,4 @@
-//! What leaves a root after a commit, as bytes for the line: entries are read from the book, where they stand for good.
+//! Builds the root's replies after a commit, reading log entries from the stored book.
 
 use crate::machine::book::{self, log_key, space};
 use crate::machine::log::{Entry, Range};
@@ -31,7 +31,7 @@ async fn entries(store: &dyn Store, space: u16, range: Range) -> Result<Vec<Entr
     read(store.rows(space, &from, &to, limit).await?)
 }
 
-/// Entries of rows, in order.
+/// Decode rows into log entries.
 pub fn read(rows: Vec<Row>) -> Result<Vec<Entry>, StoreError> {
     rows.iter().map(book::read).collect()
 }

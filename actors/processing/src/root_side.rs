@@ -1,4 +1,4 @@
-//! The root at work: it answers stores over the line, and does what is due each second and each day.
+//! The root's shell: answers the stores' requests and runs timed work.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,12 +22,12 @@ use crate::pipe;
 use crate::store::StoreError;
 
 const TICK: Duration = Duration::from_secs(1);
-/// An answer that waits for news is sent this long before the question times out.
+/// A long poll is answered this long before it would time out.
 const SOONER: Duration = Duration::from_millis(500);
-/// Most messages in one question.
+/// Limit per request.
 const MESSAGES_MAX: usize = 16;
-/// Most stores that bring documents at the same time: some 20 ms of work. Others take turns behind them, so that a
-/// customer at the counter of a store waits for few of the stores that were offline for long.
+/// How many stores may upload documents at once: about 20 ms of work. The rest queue, so that a customer at a till is
+/// not kept waiting by stores with a long backlog.
 const BRINGING_MAX: usize = 4;
 
 #[derive(Debug, thiserror::Error)]
@@ -44,7 +44,7 @@ enum RootError {
     Store(#[from] StoreError),
 }
 
-/// Answers stores about accounts, and leaves the rest to another.
+/// Handles the stores' account requests and passes all others to `next`.
 #[derive(Clone)]
 pub struct RootAnswers {
     door: Door<Root>,
@@ -70,7 +70,7 @@ impl RootAnswers {
             true => None,
             false => self.bringing.acquire().await.ok(),
         };
-        // Listen from before the question on, so that what comes between it and the waiting counts.
+        // Subscribe before handling the request, so that no news is missed before the wait starts.
         let mut ear = self.door.bell(envelope.node).ear();
         let (name, messages) = (from.name.clone(), envelope.messages);
         let asked = messages.clone();
@@ -135,7 +135,7 @@ impl Answer for RootAnswers {
     }
 }
 
-/// A store and its root in one process, with no line between them.
+/// A direct connection for a store and root in the same process.
 pub struct Beside {
     pub root: RootAnswers,
     pub store: Peer,
@@ -185,7 +185,7 @@ impl Actor for RootTicks {
             ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
             loop {
                 ticks.tick().await;
-                // In turns, so that others come in between.
+                // In steps, so that requests can run in between.
                 while let Ok(true) = door.ask(Vec::new(), |root, now| root.tick(now)).await {}
                 let look = door.ask(Vec::new(), |root, _| RootState {
                     epoch: root.epoch(),

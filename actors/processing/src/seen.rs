@@ -1,6 +1,7 @@
-//! How far the book was, noted beside it: a book that ends before that was restored from a backup.
+//! A file next to the book that records its last block number. A book that ends earlier was restored from a backup.
 //!
-//! It only helps if backups leave this file out. The rest is found by tills and the root, or declared by the operator.
+//! This works only if backups omit the file. Otherwise tills and the root detect a restore, or the operator declares
+//! it.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -8,7 +9,7 @@ use std::time::Duration;
 
 use crate::blocks::Blocks;
 
-/// How often the file is written at most: a restored book is older than that.
+/// Minimum interval between writes. Any backup is older than this.
 const EVERY: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Debug)]
@@ -21,7 +22,7 @@ impl Seen {
         Seen { file: book.with_extension("seen") }
     }
 
-    /// Whether a book whose last block is `head` ends before what was noted of it.
+    /// Whether `head` is below the recorded block number.
     pub fn is_older(&self, head: u64) -> bool {
         match std::fs::read_to_string(&self.file) {
             Ok(text) => text.trim().parse::<u64>().is_ok_and(|seen| seen > head),
@@ -40,7 +41,7 @@ impl Seen {
         std::fs::rename(new, &self.file)
     }
 
-    /// Write down each second how far the book is.
+    /// Keep the file up to date.
     pub async fn keep(self, blocks: Blocks) {
         let mut ear = blocks.ear();
         loop {

@@ -1,10 +1,10 @@
 //! Statements: the movements of a wallet, read back from the book, newest first, each with the balance after it.
 //!
-//! Reading begins at a block whose balance is known and goes back. A wallet counts as a whole: moving its money into
-//! the right of a store and back does not change it. Blocks have no wall-clock time: it is taken from marks in them and
-//! from ids that the root itself made, and between those from the node's elapsed time.
+//! Reading starts at a block with a known balance and goes backwards. Granting or returning a store's right does not
+//! change the wallet's balance. Blocks carry no wall-clock time: it comes from time marks and from ids that the root
+//! generated, and in between from the node's elapsed time.
 //!
-//! Must never: keep the writer waiting. It reads what is committed, and of a big book a part at a time.
+//! Must never: block the writer. It reads only committed blocks, and a large book in parts.
 
 use domain::ledger::transfer::{Day, PENDING, POST_PENDING, TransferCode, VOID_PENDING};
 use domain::ledger::{AccountId, AccountKind, Code, Posting, TransferId};
@@ -21,9 +21,9 @@ use crate::store::{Block, Store, StoreError};
 
 /// Blocks that are read at once.
 const BLOCKS_AT_ONCE: u64 = 256;
-/// Most postings that one read looks at: about half a second. Then it returns how far it came.
+/// One read scans at most this many postings (about half a second), then returns a cursor.
 const POSTINGS_MAX: u64 = 400_000;
-/// How many times it looks for a moment in which nothing of the wallet is being written.
+/// Attempts to read a balance with no concurrent write to the wallet.
 const TRIES: usize = 8;
 
 #[derive(Debug, thiserror::Error)]
@@ -36,59 +36,58 @@ pub enum StatementError {
     Restless,
 }
 
-/// The place from which a statement is read back.
+/// A cursor from which a statement is read backwards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
-    /// The last block that is looked at.
+    /// The newest block to read.
     pub block: u64,
-    /// After this block.
+    /// The balance after that block.
     pub balance: i64,
-    /// Everything posted up to it: once all of it was met, there is nothing older.
+    /// The turnover up to that block. When it reaches zero there are no older movements.
     pub turnover: i128,
 }
 
-/// What is wanted.
 #[derive(Clone, Copy, Debug)]
 pub struct Wanted {
     pub wallet: AccountId,
-    /// Leaves out what came later; with the business day for blocks whose time is not known.
+    /// Omit later movements. The business day is used for blocks whose time is unknown.
     pub as_of: Option<(i64, Day)>,
     /// Approximately this many; a block is not split.
     pub lines_max: usize,
-    /// Rights given to stores and returned as well.
+    /// Include grants and returns of store rights.
     pub with_rights: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
     pub block: u64,
-    /// Milliseconds since 1970, when the block was written; none: no mark of time is near.
+    /// When the block was written, in Unix milliseconds; `None` if no time mark is near.
     pub at_ms: Option<i64>,
     /// The business day of the block.
     pub day: Day,
     pub id: TransferId,
     pub code: TransferCode,
-    /// What it changed of the balance, of what is pending, of what is held.
+    /// The changes to the balance, the pending points and the held amount.
     pub amount: i64,
     pub pending: i64,
     pub held: i64,
-    /// After it.
+    /// The balance after this movement.
     pub balance: i64,
-    /// On the other side, or for a right: the right.
+    /// The counter account; for a grant or return, the right's account.
     pub other: AccountId,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statement {
-    /// At the start of this read, or as of the moment; none: that moment is further back than this read came.
+    /// The balance at the cursor, or at `as_of`. `None` if this read did not reach back that far.
     pub balance: Option<i64>,
     /// Newest first.
     pub lines: Vec<Line>,
-    /// Where to continue; none: that was all.
+    /// The cursor for older movements, if there are any.
     pub next: Option<Place>,
 }
 
-/// The newest place of a wallet.
+/// A cursor at the end of the book.
 pub async fn newest(door: &Door<Root>, wallet: AccountId) -> Result<Place, StatementError> {
     for _ in 0..TRIES {
         let before = door.blocks()?.last();
@@ -170,7 +169,7 @@ pub async fn read(store: &dyn Store, place: Place, wanted: &Wanted) -> Result<St
     Ok(Statement { balance: balance_then.or(Some(place.balance)), lines, next: None })
 }
 
-/// When the transfers of these ids were posted, as far as the newest blocks say. For holds: they are not old.
+/// When these transfers were posted. Only recent blocks are searched, which is enough for holds.
 pub async fn posted_at(store: &dyn Store, ids: &[TransferId]) -> Result<Vec<(TransferId, i64)>, StoreError> {
     let mut found = Vec::new();
     let mut block = store.head().await?.number;
@@ -193,7 +192,7 @@ pub async fn posted_at(store: &dyn Store, ids: &[TransferId]) -> Result<Vec<(Tra
     Ok(found)
 }
 
-/// The wall time of each block. `clock`: wall less elapsed of a block after these, for those before any mark.
+/// The wall time of each block. `clock` is wall minus elapsed time from a later block, used if these have no mark.
 fn times(blocks: &[Block], clock: &mut Option<i64>) -> Result<Vec<Option<i64>>, StoreError> {
     let elapsed = |block: &Block| i64::try_from(block.elapsed_ms).unwrap_or(i64::MAX);
     let mut marks = Vec::with_capacity(blocks.len());
@@ -229,7 +228,7 @@ fn mark_of(block: &Block) -> Result<Option<i64>, StoreError> {
     Ok(newest)
 }
 
-/// Made by the root when it is posted: its id begins with the time.
+/// Whether the root generates such transfers' ids at posting time, so that they start with a timestamp.
 fn is_the_roots(code: TransferCode) -> bool {
     use TransferCode::{Activate, LeaseGrant, LotExpire, MergeMove, Settle, UnmergeMove};
     matches!(code, LeaseGrant | Activate | LotExpire | Settle | MergeMove | UnmergeMove)
@@ -245,7 +244,7 @@ struct Effect {
 }
 
 impl Effect {
-    /// None: it does not touch it.
+    /// `None` if the posting does not affect the wallet.
     fn of(posting: &Posting, wallet: AccountId) -> Option<Effect> {
         let transfer = &posting.transfer;
         let pending_account = pending_of(wallet);

@@ -3,8 +3,7 @@
 //! Invariants:
 //! - Blocks are numbered from 1 without holes, and each carries the hash of the one before it.
 //! - A block, its rows and its pages are written all or none, and are durable when [`Store::append`] returns.
-//! - Rows are always as of the last block. Pages may be older, each says of which block; they are derived and never
-//!   asked.
+//! - Rows are always as of the last block. Pages may be older and record their block; they are derived, never queried.
 //!
 //! Must never: change or remove a block.
 
@@ -38,7 +37,6 @@ pub struct SavedPage {
     pub as_of: u64,
 }
 
-/// Why the book could not be written or read.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
     #[error("block {got} does not follow block {head} of the account book")]
@@ -79,7 +77,7 @@ impl StoreError {
     }
 }
 
-/// Takes what a book holds, in this order: pages, rows, blocks.
+/// Receives a book's contents in this order: pages, rows, blocks.
 pub trait Loading: Send {
     /// Spaces whose rows are not needed.
     fn leaves_out(&self) -> &'static [u16] {
@@ -87,7 +85,7 @@ pub trait Loading: Send {
     }
     /// Pages come by number.
     fn page(&mut self, page: SavedPage) -> Result<(), StoreError>;
-    /// Rows come by space, then key. Their value is always there.
+    /// Rows come ordered by space and key, and always have a value.
     fn row(&mut self, row: Row) -> Result<(), StoreError>;
     /// The first block that is needed, asked after pages and rows. `oldest` is the oldest `as_of` of the pages.
     ///
@@ -106,7 +104,7 @@ pub trait Store: Send + Sync {
     /// Write the next block, with the pages saved as of it. Repeating the last block changes nothing.
     async fn append(&self, block: Block, pages: Vec<Page>) -> Result<(), StoreError>;
 
-    /// Hand over everything that is needed to continue from the last block, with little memory.
+    /// Stream everything needed to resume after the last block, using little memory.
     async fn load(&self, into: &mut dyn Loading) -> Result<Head, StoreError>;
 
     /// Rows with `from <= key < to`, by key, at most `limit`.
@@ -126,7 +124,7 @@ pub trait Store: Send + Sync {
 
     // Runs of the index of old transfers: derived, see [`index`].
 
-    /// Part of a run that is being made. It counts when its head is saved.
+    /// Save part of a new run. The run takes effect only when its head is saved.
     async fn save_run_pages(&self, pages: Vec<RunPage>) -> Result<(), StoreError>;
     async fn save_run(&self, run: RunHead) -> Result<(), StoreError>;
     async fn runs(&self) -> Result<Vec<RunHead>, StoreError>;

@@ -1,4 +1,4 @@
-//! A store's processing centre at work: it answers its tills, talks with its root, and takes in closed receipts.
+//! The store's shell: answers its tills, syncs with the root, and settles closed receipts.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,20 +28,20 @@ use crate::machine::subordinate::till::operation;
 use crate::machine::subordinate::{Standing, Subordinate};
 use crate::machine::wire::{NUMBER_BYTES_MAX, Who};
 
-/// How long a customer at the counter waits for other stores to return what is wanted here.
+/// How long a payment waits for other stores to return the rights that it needs.
 const WANTED_WITHIN: Duration = Duration::from_millis(1_500);
 /// How soon the root is asked again for a right that was not available.
 const WANTED_AGAIN: Duration = Duration::from_millis(100);
 /// How often a store that is not ready checks again.
 const READY_LOOK: Duration = Duration::from_millis(50);
-/// What is done once a second: holds that time out, unused rights, messages to the root.
+/// The interval for expiring holds, returning unused rights and polling the root.
 const TICK: Duration = Duration::from_secs(1);
-/// Receipts that are looked at in one turn.
+/// Receipts per batch.
 const FEED_AT_ONCE: u64 = 64;
-/// How long the talk pauses after a failure.
+/// The pause after a failed exchange with the root.
 const LINE_REST: Duration = Duration::from_millis(500);
 
-/// Answers tills about accounts, and leaves the rest to another.
+/// Handles the tills' account requests and passes all others to `next`.
 pub struct StoreAnswers {
     talk: Talk,
     next: Arc<dyn Answer>,
@@ -107,7 +107,7 @@ fn ids_of_settled(settled: &Settled) -> Vec<TransferId> {
 }
 
 impl Talk {
-    /// Say who a customer is. The root is asked, if possible; otherwise this store says what it knows.
+    /// Identify a customer: ask the root if it is reachable, otherwise use local data.
     pub async fn identify(&self, asked: IdentifyCustomer) -> Identified {
         let number = asked.number;
         if number.len() > NUMBER_BYTES_MAX {
@@ -118,7 +118,7 @@ impl Talk {
         known.unwrap_or_else(|error| Identified::Declined(declined(error, online)))
     }
 
-    /// Ask the root for somebody or for a right. False: it could not be asked.
+    /// Ask the root for a customer or a right. Returns false if it is unreachable.
     async fn want(&self, who: Who) -> bool {
         let question = self.door.ask(Vec::new(), move |store, _| store.want(who)).await;
         match question {
@@ -134,7 +134,7 @@ impl Talk {
         let (mut online, mut is_last) = (false, false);
         loop {
             let question = asked.clone();
-            // In one turn: otherwise another till could take what was seen here before it is taken.
+            // Check and authorise in one job, or another till could take the right in between.
             let turn = self.door.ask(ids.clone(), move |store, now| match needed(store, &question, online, now) {
                 Some(need) if !is_last => Err(need),
                 _ if store.is_enrolled() => Ok(store.authorise(&question, online, now)),
@@ -157,11 +157,11 @@ impl Talk {
         }
     }
 
-    /// Ask the root for a right, and wait a moment for it to come. False: the root could not be asked.
+    /// Ask the root for a right and wait briefly for it. Returns false if the root is unreachable.
     async fn want_right(&self, account: AccountId, amount: i64, asked: &Authorise) -> bool {
         let news = self.door.blocks().map(|blocks| blocks.ear());
         let online = self.want(Who::Account { account, amount }).await;
-        // Others were asked to return theirs: what comes of it is in a block of this store.
+        // Other stores were asked to return their rights. Any resulting grant arrives as a new block here.
         let again = Instant::now() + WANTED_AGAIN;
         if let (true, Ok(mut news)) = (online, news) {
             while self.is_missing(asked).await && tokio::time::timeout_at(again, news.heard()).await.is_ok() {}
@@ -176,7 +176,7 @@ impl Talk {
         missing.unwrap_or(false)
     }
 
-    /// The answer is that the operation has ended, or that it must be given back later.
+    /// Answers `OperationEnded`, or `NotReady` if the till must release it again later.
     pub async fn release(&self, release: Release) -> Result<Declined, DoorError> {
         let ids = lines(release.operation).to_vec();
         let ended = self.door.ask(ids, move |store, now| {
@@ -190,18 +190,18 @@ impl Talk {
         Ok(Declined { code, available: None, online: false })
     }
 
-    /// What a receipt did. Repeat: yes.
+    /// Apply a receipt's account operations. Repeat: yes.
     pub async fn settle(&self, till: u32, settled: Settled) -> Result<(), DoorError> {
         let ids = ids_of_settled(&settled);
         self.door.ask(ids, move |store, now| store.settle(till, &settled, now)).await
     }
 }
 
-/// What a store does before it answers a till.
+/// What a store needs before it can answer a till.
 enum Need {
-    /// Until its tills and the root have spoken, after a start.
+    /// Wait for the tills and the root to report after startup.
     Ready,
-    /// Ask for a card that it has never seen.
+    /// Ask the root about an unknown card.
     Customer,
     Right {
         account: AccountId,
@@ -224,7 +224,7 @@ fn declined(error: DoorError, online: bool) -> Declined {
     Declined { code, available: None, online }
 }
 
-/// The supervised talk of a store with its root.
+/// The supervised actor that syncs a store with the root.
 pub struct StoreTalk {
     talk: Talk,
     standing: watch::Sender<Option<Standing>>,
@@ -278,7 +278,7 @@ async fn push(talk: Talk, standing: watch::Sender<Option<Standing>>) {
             }
         };
         tokio::select! {
-            // In this order: a busy book does not keep the tick away, and a simulated run is reproducible.
+            // Fixed order, so that a busy book cannot starve the tick and simulations are reproducible.
             biased;
             _ = ticks.tick() => drop(talk.door.ask(Vec::new(), |store, now| store.tick(now)).await),
             () = changed => {}
@@ -286,7 +286,7 @@ async fn push(talk: Talk, standing: watch::Sender<Option<Standing>>) {
     }
 }
 
-/// Receives what the root has to tell, as soon as there is something.
+/// Long-polls the root for news.
 async fn listen(talk: Talk) {
     loop {
         let message = talk.door.ask(Vec::new(), |store, _| store.standing().agreed.then(|| store.listen())).await;
@@ -300,7 +300,7 @@ async fn listen(talk: Talk) {
     }
 }
 
-/// Takes in what closed receipts of this store's tills did to accounts, in their order.
+/// Settles the account operations of this store's closed receipts, in order.
 #[derive(Clone)]
 pub struct Feed {
     store: String,
@@ -351,7 +351,7 @@ enum FeedError {
 }
 
 impl Feed {
-    /// True: there may be more.
+    /// Returns true if there may be more.
     async fn turn(&self) -> Result<bool, FeedError> {
         if !self.door.ask(Vec::new(), |store, _| store.is_enrolled()).await? {
             return Ok(false);

@@ -1,8 +1,8 @@
-//! Whose turn it is to keep the book, if several processes could: a lease in the book's own database, checked in the
+//! Decides which of several processes owns the book. A turn is a lease in the book's own database, checked in the
 //! transaction of every block.
 //!
-//! A process that waits for its turn serves nothing of the book. One whose turn has passed, because it or its database
-//! was suspended, answers nothing from then on: it loads the book again when its next turn comes.
+//! A process serves no requests while it waits for the lease. If it loses the lease, because it or its database was
+//! suspended, it stops answering and reloads the book when it next gets the lease.
 
 use std::sync::Mutex;
 use std::time::Duration;
@@ -15,35 +15,35 @@ use tokio::time::Instant;
 
 use crate::store::database::{DatabaseStore, POSTGRES_CONNECTIONS_MAX};
 
-/// A holder that was not heard of for this long has lost its turn.
+/// The lease expires unless it is renewed within this time.
 pub const TURN_LASTS: Duration = Duration::from_secs(10);
 /// Three renewals may fail before that.
 const RENEW_EVERY: Duration = Duration::from_secs(3);
 /// How often a waiting process checks.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// The schema of the book in the database of the trade: its tables are restored, copied and verified separately.
+/// The book has its own schema in the sales database, because it is restored, copied and verified separately.
 pub const SCHEMA: &str = "accounts";
 const ROLE: &str = "root";
 
-/// A turn that has come.
+/// An acquired lease.
 pub struct Turn {
     database: Database,
     holder: String,
     fence: Fence,
-    /// It lasts until then if nothing more is heard of the database.
+    /// When it expires unless renewed.
     until: Mutex<Instant>,
 }
 
-/// The book in PostgreSQL and who wants to keep it.
+/// A process that wants the lease on a PostgreSQL book.
 #[derive(Clone)]
 pub struct Queue {
     pub url: String,
-    /// The name of this process, for operators of the others.
+    /// This process's name, shown by other processes that find the book in use.
     pub holder: String,
 }
 
 impl Queue {
-    /// The tables of the book, made if they are not there.
+    /// Connect, and create the book's tables if they are missing.
     pub async fn open(&self) -> Result<Database, DbErr> {
         let database =
             Database::open_postgres_schema::<AccountsMigrator>(&self.url, SCHEMA, POSTGRES_CONNECTIONS_MAX).await?;
@@ -51,7 +51,7 @@ impl Queue {
         Ok(database)
     }
 
-    /// Wait until nobody else keeps the book, and while the database is away.
+    /// Wait until the database is reachable and the lease is free, then take it.
     pub async fn wait(&self) -> Turn {
         let mut database = None;
         loop {
@@ -72,7 +72,7 @@ impl Queue {
         self.try_take(database).await
     }
 
-    /// The turn, or who has it.
+    /// Take the lease without waiting, or return its holder's name.
     pub async fn take_now(&self) -> Result<Result<Turn, String>, DbErr> {
         let database = self.open().await?;
         if let Some(turn) = self.try_take(&database).await? {
@@ -94,7 +94,7 @@ impl Queue {
 }
 
 impl Turn {
-    /// The book, written under this turn only.
+    /// The book, writable only while this lease holds.
     pub fn store(&self) -> DatabaseStore {
         DatabaseStore::new(self.database.clone()).fenced(self.fence.clone())
     }
@@ -119,7 +119,7 @@ impl Turn {
         }
     }
 
-    /// Let the next one keep the book.
+    /// Release the lease.
     pub async fn give_back(&self) {
         *self.until.lock().expect("nothing panics while it holds the time") = Instant::now();
         if let Err(error) = lease::release(&self.database.writer, std::slice::from_ref(&self.fence)).await {

@@ -1,4 +1,4 @@
-//! Whether everything in a shop shows the same price: tills, scales, labels on shelves, against the store's catalogue.
+//! Checks that a shop's tills, scales and shelf labels all show the prices of the store's catalogue.
 
 use serde::Serialize;
 
@@ -31,7 +31,7 @@ pub struct Coherence {
     pub version: u64,
     pub tills: Share,
     pub scales: Share,
-    /// Of the labels that the last price changes made wrong: those that were replaced.
+    /// How many of the labels outdated by recent price changes have been replaced.
     pub labels: Share,
 }
 
@@ -46,7 +46,7 @@ impl Coherence {
         Coherence {
             version,
             tills: Share::of(tills.map(|has| has >= version)),
-            // A scale on which nothing lies sells nothing, and so nothing at an old price.
+            // Skip an empty scale: it cannot sell at an old price.
             scales: Share::of(
                 scales
                     .filter(|scale| scale.sells || !matches!(scale.phase, Phase::NoPlan | Phase::Paused))

@@ -1,4 +1,4 @@
-//! What a store knows of the goods that scales may sell, at one version of its catalogue.
+//! A snapshot of the goods that scales may sell, at one version of the store's catalogue.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,9 +10,9 @@ use messages::v1::scales::{ScaleDepartment, Scales};
 
 #[derive(Clone, Debug, Default)]
 pub struct Goods {
-    /// Of the dataset of items.
+    /// The version of the items dataset.
     pub version: u64,
-    /// Those that have a scale number.
+    /// Only items that have a scale number.
     pub items: BTreeMap<ItemCode, Arc<Item>>,
     /// Scale numbers that several items share.
     pub shared_numbers: BTreeSet<u32>,
@@ -29,7 +29,7 @@ impl Goods {
         self.shared_numbers = numbers.filter(|number| !seen.insert(*number)).collect();
     }
 
-    /// The plan of the scales that stand in this department; nothing: leave them as they are.
+    /// The plan for this department's scales. `None`: leave them as they are.
     pub fn department(&self, name: &str) -> Option<ScaleDepartment> {
         let planned = self.plan.departments.iter().find(|department| department.name == name).cloned();
         planned.or_else(|| (name.is_empty() && self.plan.departments.is_empty()).then(ScaleDepartment::default))

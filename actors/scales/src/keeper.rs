@@ -1,7 +1,7 @@
 //! The keeper of one scale: does what its [`Reconciler`] decides, one step at a time.
 //!
-//! Owns the line to the scale and the records of what is on it. A restart reads the records and continues where it was.
-//! A step is short, so what people ask for waits a second or two; only a scale that does not answer takes longer.
+//! It owns the connection to the scale and the records of its contents, from which it resumes after a restart. Steps
+//! are short, so a user's request waits a second or two unless the scale does not answer.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,11 +31,11 @@ use crate::view::{Board, Phase, ScaleView};
 /// Articles in the first batch; later batches are as large as fits into a second.
 const BATCH_FIRST: usize = 16;
 const BATCH_MAX: usize = 512;
-/// A batch that took longer is halved, one that took half of it is doubled.
+/// The batch size is halved if a batch takes longer than this, and doubled if it takes less than half.
 const BATCH_LASTS: Duration = Duration::from_secs(1);
-/// A clock that is further off prints wrong dates about midnight.
+/// A clock that is further off prints wrong dates around midnight.
 const CLOCK_OFF_MAX: TimeDelta = TimeDelta::seconds(60);
-/// No step lasts longer; a scale that is emptied takes a minute.
+/// Timeout of a step. Clearing a scale takes about a minute.
 const TURN_LASTS_MAX: Duration = Duration::from_secs(3600);
 /// Pause after the records could not be written.
 const RECORDS_RETRY: Duration = Duration::from_secs(5);
@@ -43,16 +43,16 @@ const RECORDS_RETRY: Duration = Duration::from_secs(5);
 /// One scale of the store.
 #[derive(Clone)]
 pub struct ScaleSettings {
-    /// What people call it; unique in the store.
+    /// Unique in the store.
     pub name: String,
-    /// Where it stands; see the plan. Empty: no particular department.
+    /// Its department in the plan; may be empty.
     pub department: String,
     pub protocol: &'static LabelScaleProtocol,
-    /// For people, and to recognise the device.
+    /// For display, and to detect that the device was changed.
     pub address: String,
     pub connector: Connector,
     pub password: Option<[u8; 4]>,
-    /// Articles a second at most, where others need the line too.
+    /// A rate limit, for a line shared with other devices.
     pub articles_per_second_max: Option<u32>,
     pub timing: Timing,
 }
@@ -72,18 +72,18 @@ pub struct ScaleKeeper {
     records: Records,
     reconciler: Reconciler,
     driver: Box<dyn LabelScale>,
-    /// What the driver was made with.
+    /// The driver's current configuration.
     setup: LabelScaleSetup,
     abilities: Abilities,
     batch: usize,
     started: Instant,
     poke: Arc<Notify>,
     view: ScaleView,
-    /// Decided but not written yet, because the disk did not take it: comes before everything else.
+    /// Notes whose write failed. They are retried before anything else.
     unsaved: Vec<Note>,
 }
 
-/// Do one step. Sender: its own task. Answer: how long there is nothing to do. Repeat: yes.
+/// Do one step. Sender: its own task. Answer: the pause before the next step. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "Duration")]
 struct Turn;
@@ -118,10 +118,10 @@ impl ScaleKeeper {
         })
     }
 
-    /// Look at the goods again: what should be on the scale now?
+    /// Recompute what should be on the scale.
     fn plan(&mut self) {
         let goods = self.ports.goods.borrow_and_update().clone();
-        // Before the datasets are first read nothing is known, which does not mean that nothing is wanted.
+        // Version 0 means that the datasets have not been read yet, not that the scale should be empty.
         let department = goods.department(&self.settings.department).filter(|_| goods.version > 0);
         let wanted = department.map(|department| {
             let setup = LabelScaleSetup {
@@ -155,7 +155,7 @@ impl ScaleKeeper {
         let notes = self.reconciler.before(&step);
         self.note(notes).await?;
         if !self.reconciler.has_contact() {
-            // What the last driver knew of the scale may be true of another one.
+            // Use a fresh driver: the device may have been swapped while contact was lost.
             self.driver = (self.settings.protocol.driver)(self.settings.connector.clone(), self.setup);
         }
         let began = Instant::now();
@@ -174,7 +174,7 @@ impl ScaleKeeper {
         }
         self.note(notes).await?;
         let abilities = self.driver.abilities();
-        // A driver that has not heard its scale knows only the usual sizes.
+        // Until it has reached its scale, a driver reports only default capacities.
         if abilities != self.abilities && self.reconciler.has_contact() {
             self.abilities = abilities;
             self.plan();
@@ -184,7 +184,7 @@ impl ScaleKeeper {
         Ok(pause)
     }
 
-    /// It counts only once it is on disk (SC-1). What could not be written is kept for the next attempt.
+    /// Persist notes, then apply them (SC-1). If the write fails, they are kept for the next attempt.
     async fn note(&mut self, notes: Vec<Note>) -> Result<(), DbErr> {
         self.unsaved.extend(notes);
         self.records.keep(&self.unsaved).await?;
@@ -225,7 +225,7 @@ impl ScaleKeeper {
         self.abilities.time
             && match status.clock {
                 Some(shown) => (shown - now).abs() > CLOCK_OFF_MAX,
-                // It does not tell its time: set it at the first contact.
+                // Its clock cannot be read, so set it on first contact.
                 None => self.view.heard_ms.is_none(),
             }
     }
@@ -242,19 +242,19 @@ impl ScaleKeeper {
         for item in items {
             match self.driver.read_back(item.plu).await {
                 Ok(found) => read.push(Compared { kept: self.driver.kept(item), found }),
-                // What cannot be read is not what was written.
+                // An unreadable article counts as a mismatch.
                 Err(LabelScaleError::Refused { .. } | LabelScaleError::Protocol { .. }) => {
                     read.push(Compared { kept: self.driver.kept(item), found: None });
                 }
                 Err(error) if read.is_empty() => return Outcome::Failed(error),
-                // The next step meets it again.
+                // The next step will hit the same error and report it.
                 Err(_) => break,
             }
         }
         Outcome::Read(read)
     }
 
-    /// How many articles the next step has, and how long the line is left to others.
+    /// Adjust the batch size, and return the pause that the rate limit requires.
     fn pace(&mut self, step: &Step, took: Duration) -> Duration {
         let count = match step {
             Step::Write(items) | Step::ReadBack(items) => items.len(),
@@ -377,7 +377,7 @@ impl Handle<Do> for ScaleKeeper {
 
 impl Handle<ReadBack> for ScaleKeeper {
     async fn handle(&mut self, message: ReadBack, _: &Scope<ScaleKeeper>) -> Result<Compared, LabelScaleError> {
-        // What the driver remembers may be older than what a person has just done at the scale.
+        // Refresh the driver's cache: somebody may have just changed the article at the scale.
         self.driver.status().await?;
         let found = self.driver.read_back(message.plu).await?;
         let wanted = self.reconciler.wanted().and_then(|wanted| wanted.items.get(&message.plu));

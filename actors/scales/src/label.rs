@@ -1,4 +1,4 @@
-//! Whether the tills would read the label that a scale prints, asked before the article is sent.
+//! Checks, before an article is sent, that the tills can read the label that the scale would print.
 
 use devices::label_scale::picture::barcode;
 use devices::label_scale::{BarcodeValue, ItemUnit, ScaleItem};
@@ -6,11 +6,10 @@ use domain::barcode::in_store::{InStoreRules, Label};
 use domain::quantity::Quantity;
 use domain::rounding::line_amount;
 
-/// Grams or pieces that a label is tried with: the smallest, one with five different digits, the largest.
+/// Test quantities in grams or pieces: the smallest, one with five different digits, and the largest.
 const TRIED: [i64; 3] = [1, 12_345, 99_999];
 const WHOLE: i64 = 1_000;
 
-/// What a till makes of a label.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadableLabel {
     #[error("the tills have no barcode rule for labels that begin with {prefix:02}")]
@@ -25,7 +24,7 @@ pub enum UnreadableLabel {
     OtherValue { label: String, read: String },
 }
 
-/// Try labels of this article, with `value` in their last digits, against the rules of the tills.
+/// Generate test labels for this article and parse them with the tills' rules.
 pub(crate) fn check(item: &ScaleItem, value: BarcodeValue, rules: &InStoreRules) -> Result<(), UnreadableLabel> {
     let prefix = item.barcode_prefix;
     let mut has_label = false;
@@ -34,7 +33,7 @@ pub(crate) fn check(item: &ScaleItem, value: BarcodeValue, rules: &InStoreRules)
             ItemUnit::Weight => Quantity::from_thousandths(tried),
             ItemUnit::Piece => Quantity::from_thousandths(tried * WHOLE),
         };
-        // A sum with more digits than there are is refused by the scale when it weighs.
+        // The scale itself refuses a sum that does not fit the barcode.
         let Some(label) = barcode(item, quantity, value) else { continue };
         has_label = true;
         let read = match rules.read(&label) {

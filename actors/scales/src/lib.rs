@@ -1,23 +1,20 @@
-//! The scales server: it loads every label scale of a shop with what the shop sells at it, and keeps it up to date.
-//! Together with the tills and the labels on shelves this answers one question: does everything in the shop show the
-//! same price?
+//! The scales server: loads each label scale in a shop with its goods and keeps it up to date. It also tracks whether
+//! tills, scales and shelf labels all show the same prices.
 //!
-//! Goods, barcode rules and the plan of departments come down the link; one actor, the [`Planner`](planner::Planner),
-//! holds the part that concerns scales. Each scale is an actor of its own, a [`ScaleKeeper`](keeper::ScaleKeeper), that
-//! compares what should be on its scale with what certainly is, and sends the difference. A third, the
-//! [`ShopWatch`](shop::ShopWatch), sees how far the whole shop is. [`grow`] puts them all into a store's tree, and
-//! [`pages`] show them to people.
+//! Goods, barcode rules and the department plan arrive over the link. The [`Planner`](planner::Planner) holds the part
+//! that concerns scales. Each scale has a [`ScaleKeeper`](keeper::ScaleKeeper), which compares the desired contents
+//! with the confirmed ones and sends the difference. The [`ShopWatch`](shop::ShopWatch) tracks the whole shop's
+//! progress. [`grow`] adds these actors to a store's tree, and [`pages`] shows their state.
 //!
 //! Invariants:
-//! - SC-1 What may have changed in a scale is noted as unknown before it is sent, and as known after the scale
-//!   confirmed it; so a kill at any moment costs one batch that is sent again, never a wrong price that is taken for
-//!   right.
+//! - SC-1 An article is recorded as unknown before it is sent, and as known once the scale confirms it. A crash at any
+//!   moment costs one resent batch, and never leaves a wrong price recorded as correct.
 //! - SC-2 An item whose label the tills would not read never reaches a scale; it is left out with its reason.
 //! - SC-3 One article that a scale refuses is set aside with its reason; the others go on.
-//! - SC-4 A scale that fails does not delay the others and is retried automatically, less and less often.
+//! - SC-4 A failing scale does not delay the others, and is retried automatically with back-off.
 //! - SC-5 A scale whose department has no plan keeps what it has.
 //!
-//! Must never: change a price, or take an old difference for a new one after somebody emptied a scale.
+//! Must never: change a price, or apply a stale difference to a scale that somebody has emptied.
 
 pub mod coherence;
 pub mod goods;

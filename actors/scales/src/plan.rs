@@ -1,4 +1,4 @@
-//! What should be on one scale, computed from nothing but the goods, the department's plan and what the scale can hold.
+//! Computes a scale's desired contents from the goods, the department's plan and the scale's capabilities alone.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,16 +13,16 @@ use sha2::{Digest as _, Sha256};
 use crate::goods::Goods;
 use crate::label::{self, UnreadableLabel};
 
-/// A hash of exactly this article.
+/// A hash of an article's contents.
 pub type Digest = i64;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Wanted {
-    /// Of the catalogue from which it was made.
+    /// The catalogue version it was computed from.
     pub version: u64,
-    /// What labels end with.
+    /// Whether barcodes encode the quantity or the sum.
     pub value: BarcodeValue,
-    /// Articles that the scale keeps at once.
+    /// The scale's capacity.
     pub items_max: usize,
     /// By PLU.
     pub items: BTreeMap<u32, Article>,
@@ -103,7 +103,7 @@ pub fn wanted(goods: &Goods, department: &ScaleDepartment, abilities: &Abilities
     wanted
 }
 
-/// A department's lists, to be looked into for every item.
+/// A department's lists, indexed for lookup.
 struct Members<'a> {
     groups: BTreeSet<&'a str>,
     items: BTreeSet<&'a ItemCode>,
@@ -168,11 +168,11 @@ fn article(
         return Err(WhyNot::NoSums);
     }
     label::check(&article, value, &goods.rules)?;
-    // What the labels end with is sent with the articles, so it is part of the digest.
+    // The barcode format is sent with the articles, so it is part of the digest.
     Ok(Article { code: item.code.clone(), digest: digest(&(&article, department.value)), item: article })
 }
 
-/// What the labels of these scales end with, for their driver.
+/// The department's barcode format as the driver's type.
 pub(crate) fn value(department: &ScaleDepartment) -> BarcodeValue {
     match department.value {
         LabelValue::Amount => BarcodeValue::Amount,
@@ -180,7 +180,7 @@ pub(crate) fn value(department: &ScaleDepartment) -> BarcodeValue {
     }
 }
 
-/// A name of at most this length: a customer still knows what it is, and the receipt has all of it.
+/// Truncate a name. The customer can still recognise it, and the receipt has the full name.
 fn shortened(name: &str, chars_max: usize) -> String {
     let short: String = name.chars().take(chars_max).collect();
     short.trim_end().to_owned()
@@ -192,7 +192,7 @@ fn hot_keys(wanted: &Wanted, department: &ScaleDepartment, abilities: &Abilities
     there.filter_map(|key| Some((key.key, *plus.get(&key.item)?))).collect()
 }
 
-/// The same for the same article in every process of this version.
+/// Stable across processes of the same program version.
 pub fn digest(item: &impl serde::Serialize) -> Digest {
     let bytes = serde_json::to_vec(item).unwrap_or_default();
     let hash = Sha256::digest(&bytes);

@@ -1,8 +1,7 @@
-//! The planner: reads from the store's datasets what concerns scales and labels on shelves, and shows it to the
-//! keepers.
+//! The planner: reads the store's datasets for scales and shelf labels, and publishes the result to the keepers.
 //!
-//! Owns the notes about labels; everything else is read again at a restart. The keepers look at a [`Goods`] that never
-//! changes; a new one takes its place when something came down the link.
+//! It persists only the shelf label records; the rest is reread after a restart. Keepers see an immutable [`Goods`],
+//! which is replaced when changes arrive over the link.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,9 +32,9 @@ use crate::shelf_labels::ShelfLabels;
 
 /// Rows read at once: a few milliseconds of the node's thread.
 const ROWS_MAX: u64 = 2_000;
-/// What comes down in one go is shown in one go.
+/// Debounce delay, so that changes that arrive together are published together.
 const GATHER: Duration = Duration::from_millis(100);
-/// The goods of a new store have all come when they have not changed for this long.
+/// A new store's initial catalogue counts as complete after this long without changes.
 const FIRST_GOODS_QUIET: Duration = Duration::from_secs(3);
 /// The datasets that concern scales.
 const DATASETS: [&str; 3] = [TILL_SETTINGS, BARCODE_RULES, ITEMS];
@@ -50,17 +49,16 @@ pub struct Planner {
     plans: [Option<Scales>; 2],
     rules: BTreeMap<String, BarcodeRule>,
     labels: ShelfLabels,
-    /// Something was read that is not shown yet.
+    /// There are changes that are not published yet.
     is_new: bool,
     /// When something was last read.
     changed: Instant,
 }
 
-/// What a planner is built from.
 #[derive(Clone)]
 pub struct PlannerPorts {
     pub store: StoreId,
-    /// Of the scales server.
+    /// The scales server's database.
     pub database: Database,
     pub source: Arc<dyn DatasetSource>,
     /// Rung when a dataset changes.
@@ -75,7 +73,7 @@ pub struct PlannerState {
     /// Items that have a scale number.
     pub items: usize,
     pub departments: usize,
-    /// What hung when the store began is known, and changes of it are noted.
+    /// The initial shelf labels are recorded, and changes to them are being tracked.
     pub labels_known: bool,
 }
 
@@ -99,18 +97,18 @@ impl Planner {
         })
     }
 
-    /// Read what is new and show it.
+    /// Read new changes and publish them.
     async fn look(&mut self) -> Result<(), DbErr> {
         let generation = self.ports.source.generation();
         if std::mem::replace(&mut self.generation, generation) != generation {
-            // Rows were repaired, and no version says which.
+            // Rows were repaired without a new version, so read everything again.
             self.read = [0; DATASETS.len()];
             DATASETS.into_iter().for_each(|dataset| self.forget(dataset));
         }
         for (index, dataset) in DATASETS.into_iter().enumerate() {
             let head = self.ports.source.head(dataset).await?;
             if head < self.read[index] {
-                // The database is an older one now.
+                // The database was replaced by an older one.
                 tracing::warn!(dataset, head, "the dataset went back: it is read again");
                 self.read[index] = 0;
                 self.forget(dataset);
@@ -133,7 +131,7 @@ impl Planner {
             self.show();
             self.is_new = false;
         }
-        // The first goods of a store come in pieces, and all of them have their labels already.
+        // A store's initial catalogue arrives in parts, and all of it is assumed to be labelled already.
         if version > 0 && (self.labels.has_begun() || self.changed.elapsed() > FIRST_GOODS_QUIET) {
             self.labels.keep(version).await?;
             self.count_labels().await?;
@@ -193,7 +191,7 @@ impl Planner {
     }
 }
 
-/// Nothing if the row is gone; the error is a sentence.
+/// `None` if the row was deleted.
 fn read<T: DeserializeOwned>(change: &Change) -> Result<Option<T>, String> {
     if change.deleted {
         return Ok(None);

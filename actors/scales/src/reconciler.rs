@@ -1,7 +1,7 @@
-//! What to do next with one scale: a pure machine between what should be on it and what certainly is.
+//! A pure state machine that decides the next step for one scale, from its desired and its confirmed contents.
 //!
-//! It asks for one step at a time, is told how the step went, and returns what must be written down. [`Known`] is what
-//! was written down; everything else may be forgotten in a crash and is found out again.
+//! It proposes one step at a time, takes the outcome, and returns notes to persist. [`Known`] is the persisted state;
+//! everything else may be lost in a crash and is rediscovered.
 
 mod known;
 mod outcome;
@@ -20,7 +20,7 @@ use crate::plan::{Digest, Wanted, digest};
 
 /// How often a scale is asked for its state while there is nothing to do.
 pub const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// How soon a scale that cannot be reached is tried again at first, and how rarely in the end.
+/// Back-off for a scale that cannot be reached.
 const RETRY: Backoff =
     Backoff { min: Duration::from_secs(1), max: Duration::from_secs(60), factor: 2, jitter_percent: 20 };
 /// A scale is checked once a day, article by article.
@@ -30,14 +30,13 @@ const DOUBTS_MAX: u8 = 3;
 /// After this many refusals in a row we assume that the scale refuses everything, for example because of a wrong
 /// password.
 const REFUSALS_MAX: u32 = 5;
-/// What was refused is tried again after this: somebody may have made room.
+/// A refused article is retried after this long, in case memory has been freed.
 const ASIDE_FOR: Duration = Duration::from_secs(15 * 60);
-/// Articles that are read back when a scale is met again: another device may stand at its address.
+/// How many articles are read back after reconnecting, in case the device was swapped.
 const PROBES: usize = 3;
-/// Most differences that are kept for people.
+/// How many differences are kept for display.
 const DIFFERENCES_MAX: usize = 50;
 
-/// What is to be done with the scale.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// Ask for its state.
@@ -54,7 +53,7 @@ pub enum Step {
     Rest(Duration),
 }
 
-/// An article that a scale did not take.
+/// An article that the scale refused.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct SetAside {
     digest: Digest,
@@ -72,7 +71,7 @@ pub struct Reconciler {
     doubts: BTreeMap<u32, u8>,
     /// What differed when it was last read back, as "PLU 12: price 10.00, should be 12.00".
     differences: Vec<String>,
-    /// When it was last heard; nothing: the line was lost since.
+    /// The time of the last contact; `None` if the connection has been lost since.
     greeted: Option<Duration>,
     clock_is_off: bool,
     failures: u32,
@@ -91,7 +90,7 @@ impl Reconciler {
         Reconciler { known, ..Reconciler::default() }
     }
 
-    /// What should be on the scale from now on; nothing: leave it as it is.
+    /// Set the desired contents. `None` leaves the scale as it is.
     pub fn want(&mut self, wanted: Option<Arc<Wanted>>, abilities: &Abilities) {
         self.reads_back = abilities.read_back;
         self.set_aside.retain(|plu, aside| {
@@ -101,8 +100,8 @@ impl Reconciler {
         self.wanted = wanted;
     }
 
-    /// The next step, with at most `articles_max` articles. `now` is the time since the start, `clock_ms` that of the
-    /// shop.
+    /// The next step, with at most `articles_max` articles. `now` is time since startup; `clock_ms` is the shop's
+    /// clock.
     pub fn next(&mut self, articles_max: usize, now: Duration, clock_ms: i64) -> Step {
         if let Some(at) = self.retry_at.filter(|at| *at > now) {
             return Step::Rest(at - now);
@@ -154,19 +153,19 @@ impl Reconciler {
         Step::Rest(look.min(Duration::from_millis(until_check.unsigned_abs()).max(Duration::from_secs(1))))
     }
 
-    /// Nothing of the plan fits: that is a mistake in the plan or in the tills' rules, and no reason to empty a scale.
+    /// No planned item fits. That points to a mistake in the plan or the barcode rules, so the scale is not emptied.
     pub fn is_held(&self) -> bool {
         self.wanted.as_ref().is_some_and(|wanted| wanted.items.is_empty() && !wanted.left_out.is_empty())
             && !self.known.paused
     }
 
-    /// Everything was done that there was to do.
+    /// All work is done: clear the failure state.
     fn is_well(&mut self) {
         self.failures = 0;
         self.failure = None;
     }
 
-    /// Articles that are not certain to be there and may be sent, by their numbers, those after the last trouble first.
+    /// Unconfirmed articles that are not set aside, in PLU order, starting after the last failure.
     fn missing<'a>(&'a self, wanted: &'a Wanted) -> impl Iterator<Item = &'a ScaleItem> {
         let (behind, before) = (wanted.items.range(self.behind..), wanted.items.range(..self.behind));
         behind.chain(before).filter_map(|(plu, article)| {
@@ -175,14 +174,14 @@ impl Reconciler {
         })
     }
 
-    /// Numbers that may hold something wrong: what is no longer wanted, and the old price of what was refused.
+    /// PLUs to erase: those no longer wanted, and refused ones that may still have an old price.
     fn surplus(&self, wanted: &Wanted) -> impl Iterator<Item = u32> {
         let is_wanted = |plu: &u32| wanted.items.contains_key(plu) && !self.set_aside.contains_key(plu);
         self.known.items.keys().copied().filter(move |plu| !is_wanted(plu))
     }
 
-    /// What must be written down before a step is done (SC-1). Everything that is about to be sent is noted at once, so
-    /// that a long upload costs one note instead of one per batch.
+    /// The notes to persist before a step (SC-1). All pending articles are noted at once, so that a long upload costs
+    /// one note instead of one per batch.
     pub fn before(&self, step: &Step) -> Vec<Note> {
         let doubtful: Vec<u32> = match (step, &self.wanted) {
             (Step::Write(_), Some(wanted)) => self.missing(wanted).map(|item| item.plu).collect(),
@@ -193,13 +192,13 @@ impl Reconciler {
         if news.is_empty() { Vec::new() } else { vec![Note::Unknown(news)] }
     }
 
-    /// What was written down counts.
+    /// Apply a note after it has been persisted.
     pub fn apply(&mut self, note: &Note) {
         self.known.apply(note);
     }
 
-    /// A scale that is as it should be is checked once a day. Return what must be written down when that begins. What
-    /// was just loaded was read back then.
+    /// Start the daily check of an up-to-date scale, and return the notes to persist. A freshly loaded scale was just
+    /// read back, so it counts as checked.
     pub fn check_if_due(&mut self, clock_ms: i64) -> Vec<Note> {
         match self.known.checked_ms {
             _ if !self.is_equal() || self.greeted.is_none() || self.reading() > 0 => Vec::new(),
@@ -210,12 +209,12 @@ impl Reconciler {
         }
     }
 
-    /// Check the whole scale: read every article back, or write every one where that cannot be read.
+    /// Check the whole scale: read every article back, or rewrite them all if the scale cannot be read.
     pub fn check(&mut self, clock_ms: i64) -> Vec<Note> {
         self.differences.clear();
         self.doubts.clear();
         self.set_aside.clear();
-        // What a driver remembers of the scale is asked anew, and where a clock cannot be read it is set.
+        // Refresh the driver's cache, and set the clock in case it cannot be read.
         self.greeted = None;
         self.clock_is_off = true;
         let mut notes = vec![Note::Checked(clock_ms)];
@@ -241,7 +240,7 @@ impl Reconciler {
         vec![Note::Strange, Note::Paused(true)]
     }
 
-    /// Load it, now.
+    /// Resume loading at once.
     pub fn load(&mut self) -> Vec<Note> {
         self.set_aside.clear();
         self.try_again();
@@ -259,7 +258,7 @@ impl Reconciler {
         self.refusals_in_row = 0;
     }
 
-    /// Everything that may be on it is there, and nothing else.
+    /// Whether the scale holds all desired articles that it accepts, and nothing else.
     pub fn is_equal(&self) -> bool {
         self.wanted.as_ref().is_some_and(|wanted| {
             self.known.begun
@@ -269,7 +268,7 @@ impl Reconciler {
         })
     }
 
-    /// The driver is another one: nothing is done before it has heard the scale.
+    /// The driver must be replaced: do nothing until the new one has reached the scale.
     pub fn lose_contact(&mut self) {
         self.greeted = None;
     }
@@ -286,7 +285,7 @@ impl Reconciler {
         self.wanted.as_ref()
     }
 
-    /// Articles that wait: to be written and to be taken off.
+    /// How many articles are still to be written or erased.
     pub fn waiting(&self) -> usize {
         let Some(wanted) = &self.wanted else { return 0 };
         self.missing(wanted).count() + self.surplus(wanted).count()
@@ -304,7 +303,6 @@ impl Reconciler {
         &self.differences
     }
 
-    /// Why this article is set aside.
     pub fn why_set_aside(&self, plu: u32) -> Option<&str> {
         self.set_aside.get(&plu).map(|aside| aside.why.as_str())
     }

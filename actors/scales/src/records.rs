@@ -1,4 +1,4 @@
-//! What is known of scales, in the database: read at a start, changed before and after every step.
+//! Persists the known contents of scales: read at startup, updated before and after every step.
 
 use migrations::database::Database;
 use migrations::entity::{scale, scale_article};
@@ -8,7 +8,7 @@ use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityT
 use crate::plan::Digest;
 use crate::reconciler::{Known, Note};
 
-/// Rows of one statement: SQLite takes 32,766 values.
+/// Rows per statement, within SQLite's limit of 32,766 bound values.
 const ROWS_MAX: usize = 5_000;
 
 /// The records of one scale.
@@ -19,7 +19,7 @@ pub(crate) struct Records {
 }
 
 impl Records {
-    /// Read what is known. `device` says which scale that is: of another device under this name nothing is known.
+    /// Load the records. If they belong to a different `device`, they are discarded.
     pub(crate) async fn open(database: Database, scale: &str, device: &str) -> Result<(Records, Known), DbErr> {
         let records = Records { database, scale: scale.to_owned() };
         let row = scale::Entity::find_by_id(scale).one(&records.database.reader).await?;
@@ -58,7 +58,7 @@ impl Records {
         transaction.commit().await
     }
 
-    /// Write all of it down, or nothing.
+    /// Persist the notes in one transaction.
     pub(crate) async fn keep(&self, notes: &[Note]) -> Result<(), DbErr> {
         if notes.is_empty() {
             return Ok(());

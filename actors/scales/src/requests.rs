@@ -1,4 +1,4 @@
-//! What the keeper of a scale is asked and told.
+//! Requests to the scale keepers and the planner.
 
 use std::sync::Arc;
 
@@ -13,15 +13,15 @@ use crate::reconciler::Compared;
 /// Articles whose totals are asked for at once.
 pub const TOTALS_MAX: usize = 20_000;
 
-/// What a person does with a scale.
+/// A user's command to a scale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Command {
-    /// Send what is missing now, also to a scale that was emptied or not reached, and try again what it refused.
+    /// Send missing articles now, even if the scale was emptied or unreachable, and retry refused ones.
     Load,
     /// Write every article again.
     WriteAll,
-    /// Read every article back, or write every one where that cannot be read, and correct what differs.
+    /// Read every article back and correct differences, or rewrite them all if the scale cannot be read.
     Check,
     /// Remove everything, and leave it empty until it is loaded.
     Clear,
@@ -29,13 +29,13 @@ pub enum Command {
 }
 
 impl Command {
-    /// As forms and addresses name it: "write_all".
+    /// Parse a name as used in forms and URLs: "write_all".
     pub fn named(name: &str) -> Option<Command> {
         serde_json::from_value(name.into()).ok()
     }
 }
 
-/// Sender: pages, operators. Answer: it is noted and will be done; how it went is in the view. Repeat: yes.
+/// Sender: pages, operators. Answer: it was accepted; the outcome appears in the view. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "Result<(), NotDone>")]
 pub struct Do {
@@ -48,35 +48,35 @@ pub enum NotDone {
     NotSaved(sea_orm::DbErr),
 }
 
-/// What is in the memory of the scale at this number now, beside what its protocol keeps of what should be there?
-/// Nothing should be there: an empty article. Sender: pages. Repeat: yes.
+/// Read this PLU from the scale, along with the expected article as its protocol would store it (empty if none is
+/// expected). Sender: pages. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "Result<Compared, LabelScaleError>")]
 pub struct ReadBack {
     pub plu: u32,
 }
 
-/// What was sold at the scale, of everything that should be on it? Sender: pages. Repeat: yes.
+/// Read the scale's sales totals for its articles. Sender: pages. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "Result<Vec<ScaleTotal>, LabelScaleError>")]
 pub struct Totals;
 
-/// What should be on the scale, and how does each article stand? Sender: pages. Repeat: yes.
+/// Get the desired articles and the status of each. Sender: pages. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "Shelf")]
 pub struct ShowShelf;
 
 #[derive(Clone, Debug, Default)]
 pub struct Shelf {
-    /// Nothing: its department has no plan.
+    /// `None` if its department has no plan.
     pub wanted: Option<Arc<Wanted>>,
-    /// Numbers of those that are not surely there.
+    /// PLUs that the scale has not confirmed yet.
     pub waiting: Vec<u32>,
     /// What the scale refused, and why.
     pub set_aside: Vec<(u32, ItemCode, String)>,
 }
 
-/// Which items need a new label on their shelf, after this code? Sender: pages. Repeat: yes.
+/// List items that need a new shelf label, starting after this code. Sender: pages. Repeat: yes.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "Result<Vec<ItemCode>, String>")]
 pub struct OutdatedLabels {
@@ -84,7 +84,7 @@ pub struct OutdatedLabels {
     pub limit: u64,
 }
 
-/// The new labels of these hang; they were printed at this version of the catalogue. Sender: pages. Repeat: yes.
+/// These items' labels, printed at this catalogue version, were put up. Sender: pages. Repeat: yes.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "Result<(), String>")]
 pub struct HangLabels {
@@ -92,7 +92,7 @@ pub struct HangLabels {
     pub version: u64,
 }
 
-/// What changed up to this version is everywhere. Sender: the shop watch. Repeat: yes.
+/// All changes up to this version are complete. Sender: the shop watch. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "Result<(), String>")]
 pub struct CloseChange {

@@ -11,12 +11,11 @@ use crate::keeper::ScaleSettings;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ScaleSetting {
-    /// Its name: small letters, digits and dashes.
+    /// Lower-case letters, digits and dashes.
     pub name: String,
-    /// The department where it stands, as named in the head office's settings.
+    /// Its department, as named in the head office's settings.
     #[serde(default)]
     pub department: String,
-    /// Its protocol.
     #[serde(deserialize_with = "label_scale")]
     pub protocol: &'static LabelScaleProtocol,
     #[serde(deserialize_with = "from_text")]
@@ -24,16 +23,15 @@ pub struct ScaleSetting {
     /// Four digits, if the protocol has a password; the factory default if omitted.
     #[serde(default)]
     pub password: Option<String>,
-    /// Most articles per second, if others need the line too.
+    /// A rate limit, for a line shared with other devices.
     #[serde(default)]
     pub articles_per_second_max: Option<u32>,
 }
 
-/// Longest name of a scale, in characters.
 const SCALE_NAME_CHARS_MAX: usize = 40;
 
 impl ScaleSetting {
-    /// The settings of the scale, or a sentence about what is wrong.
+    /// Validate the entry and build the keeper's settings.
     pub fn scale(&self) -> Result<ScaleSettings, String> {
         let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         if self.name.is_empty() || self.name.len() > SCALE_NAME_CHARS_MAX || !self.name.chars().all(is_plain) {

@@ -1,8 +1,7 @@
-//! Price labels on shelves: which of them differ from what the tills charge, and up to which version that is known.
+//! Tracks which shelf labels differ from the tills' prices, and up to which catalogue version this is known.
 //!
-//! What hangs when a store begins is taken for right. From then on an item that is new, or whose price or name changed,
-//! has a row until its new label hangs and the whole change is done. The row of a label that hangs is kept until then,
-//! because "198 of 200" needs the 200.
+//! A new store's labels are assumed to be correct. After that, a new, repriced or renamed item gets a row. The row
+//! stays after its label is replaced, until the whole change is done, because "198 of 200" needs the 200.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
@@ -18,17 +17,17 @@ use sea_orm::{
 
 use crate::coherence::Share;
 
-/// Rows of one statement: SQLite takes 32,766 values.
+/// Rows per statement, within SQLite's limit of 32,766 bound values.
 const ROWS_MAX: usize = 5_000;
 
-/// What is noted of an item's label: by its code, a hash of what stands on it.
+/// Detects label changes by keeping a hash of each item's label contents.
 #[derive(Debug)]
 pub(crate) struct ShelfLabels {
     database: Database,
-    /// Hashes of codes and of what labels say: a million items themselves would not be small.
+    /// Maps the code's hash to the label's hash, to save memory on a million items.
     said: HashMap<u64, u64>,
     hasher: RandomState,
-    /// Everything up to here was noted; nothing: the store begins.
+    /// The catalogue version recorded so far; `None` in a new store.
     noted: Option<u64>,
     changed: Vec<(String, u64)>,
     gone: Vec<String>,
@@ -47,12 +46,12 @@ impl ShelfLabels {
         })
     }
 
-    /// What hung when the store began is known.
+    /// Whether the initial labels have been recorded.
     pub(crate) fn has_begun(&self) -> bool {
         self.noted.is_some()
     }
 
-    /// An item came down with this version, or is gone.
+    /// Note that an item was changed or removed in this version.
     pub(crate) fn see(&mut self, code: &str, version: u64, item: Option<&Item>) {
         let key = self.hasher.hash_one(code);
         let Some(item) = item else {
@@ -68,7 +67,7 @@ impl ShelfLabels {
         }
     }
 
-    /// Write down what was seen, up to this version of the catalogue.
+    /// Persist the changes seen up to this catalogue version.
     pub(crate) async fn keep(&mut self, version: u64) -> Result<(), DbErr> {
         if self.noted == Some(version) {
             return Ok(());
@@ -100,7 +99,7 @@ impl ShelfLabels {
         Ok(())
     }
 
-    /// How many of the changed labels hang.
+    /// How many of the changed labels have been replaced.
     pub(crate) async fn count(&self) -> Result<Share, DbErr> {
         let of = shelf_label::Entity::find().count(&self.database.reader).await?;
         let hung = shelf_label::Entity::find().filter(shelf_label::Column::Hung.eq(true));
@@ -126,7 +125,7 @@ impl ShelfLabels {
         Ok(later.count(&self.database.reader).await? > 0)
     }
 
-    /// The new labels of these hang, as they were printed at this version of the catalogue.
+    /// Mark these items' labels, printed at this catalogue version, as replaced.
     pub(crate) async fn hang(&self, items: &[ItemCode], version: u64) -> Result<(), DbErr> {
         let transaction = self.database.begin().await?;
         for items in items.chunks(ROWS_MAX) {
@@ -140,7 +139,7 @@ impl ShelfLabels {
         transaction.commit().await
     }
 
-    /// The change is everywhere: labels that hang no longer count as changed.
+    /// The change is complete: replaced labels no longer count as changed.
     pub(crate) async fn close(&self, version: u64) -> Result<(), DbErr> {
         let everywhere = shelf_label::Column::Hung.eq(true).and(shelf_label::Column::Version.lte(signed(version)));
         shelf_label::Entity::delete_many().filter(everywhere).exec(&self.database.writer).await?;

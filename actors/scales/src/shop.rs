@@ -1,7 +1,6 @@
-//! The shop as it is now: its tills, its scales, and whether everything shows the same price. One actor reads it for
-//! all pages.
+//! The shop's live state: tills, scales, and whether they all show the same prices. One actor polls for all pages.
 //!
-//! Owns nothing durable: a restart looks again. It looks every second and when a scale or the goods changed.
+//! It has no persistent state, and refreshes every second.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,12 +21,12 @@ use crate::goods::Goods;
 use crate::requests::CloseChange;
 use crate::view::{Board, ScaleView};
 
-/// How often tills are looked at; nobody reads faster.
+/// Nobody reads a page faster.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// A link actor that is busy is shown as it last was.
+/// If the link actor takes longer to answer, its last status is shown.
 const ASK_WITHIN: Duration = Duration::from_secs(1);
 
-/// Everything at one moment.
+/// A snapshot of the shop.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ShopNow {
     pub tills: Vec<PeerStatus>,
@@ -35,11 +34,10 @@ pub struct ShopNow {
     pub coherence: Coherence,
 }
 
-/// What it is read from and shown by.
 #[derive(Clone, Debug)]
 pub struct ShopPorts {
     pub links: ActorRef<Status>,
-    /// Tills that exist, whether they have linked or not.
+    /// All configured tills, including those that have never connected.
     pub tills: Vec<String>,
     pub board: Board,
     pub goods: watch::Receiver<Arc<Goods>>,
@@ -53,7 +51,7 @@ pub struct ShopWatch {
     tills: Vec<PeerStatus>,
 }
 
-/// Look at the shop. Sender: its own timer. Answer: none. Repeat: yes.
+/// Refresh. Sender: its own timer. Answer: none. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
 struct Look;
@@ -74,7 +72,7 @@ impl ShopWatch {
         let tills = self.tills.iter().map(has).chain(never.map(|_| 0));
         let coherence = Coherence::new(version, tills, scales.values(), labels);
         if coherence.labels.is_whole() && labels.of > 0 {
-            // The next look sees whether it was noted.
+            // If this fails, the next refresh tries again.
             self.ports.close.ask(CloseChange { version }).await.ok();
         }
         let now = ShopNow { tills: self.tills.clone(), scales, coherence };

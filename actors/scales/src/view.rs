@@ -1,4 +1,4 @@
-//! What people see of the scales: one line a scale, kept fresh by its keeper.
+//! The status of each scale for the pages, updated by its keeper.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,9 +13,9 @@ pub enum Phase {
     /// No contact since the start.
     #[default]
     Waiting,
-    /// Nothing says what should be on it.
+    /// Its department has no plan.
     NoPlan,
-    /// Nothing of what should be on it fits: it keeps what it has.
+    /// No planned item fits, so it keeps its current goods.
     Held,
     Writing,
     /// Everything is there; it is being read back.
@@ -23,14 +23,14 @@ pub enum Phase {
     Equal,
     /// It was emptied on purpose.
     Paused,
-    /// It does not do what it is asked; see the failure.
+    /// See [`ScaleView::failure`].
     Failing,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ScaleView {
     pub department: String,
-    /// Its protocol, for people.
+    /// The display name of its protocol.
     pub title: &'static str,
     pub address: String,
     pub model: String,
@@ -45,13 +45,13 @@ pub struct ScaleView {
     pub left_out: usize,
     /// Articles that it refused.
     pub set_aside: usize,
-    /// The version of the catalogue that it has whole; 0: none.
+    /// The last catalogue version that it has in full; 0 if none.
     pub version: u64,
-    /// Something may be on it, so it may sell.
+    /// It may hold articles, so it may be selling.
     pub sells: bool,
-    /// What it fails to do now.
+    /// The current error.
     pub failure: Option<String>,
-    /// What it last failed to do, and when.
+    /// The most recent error, and its time.
     pub last_failure: Option<String>,
     pub failed_ms: Option<i64>,
     /// What differed when it was last checked.
@@ -62,7 +62,7 @@ pub struct ScaleView {
     pub written: u64,
 }
 
-/// The views of all scales, by their names. Clones are the same board.
+/// The views of all scales, by name. Clones share the same state.
 #[derive(Clone, Debug, Default)]
 pub struct Board {
     views: watch::Sender<Arc<BTreeMap<String, ScaleView>>>,

@@ -1,6 +1,6 @@
-//! Forms that are generated from a list of fields: drawn with a label each, read back into JSON, refused in a sentence.
+//! Forms generated from a list of fields: drawn with labels, parsed into JSON, and refused with a message.
 //!
-//! The state of a form is what a browser sends, names and texts; so a refused form is drawn again as it was filled in.
+//! A form's state is the name-value pairs that the browser sends, so a refused form is redrawn as it was filled in.
 
 use askama::Template;
 use domain::item::Mistake;
@@ -10,13 +10,13 @@ use serde_json::{Map, Value};
 use crate::refusal::Refusal;
 use crate::texts::Words;
 
-/// Empty rows below those that are filled in; saving brings new ones.
+/// Blank rows below the filled ones. Saving adds more.
 const EMPTY_ROWS: usize = 8;
 const CHECKED: &str = "true";
-/// Which button of a form was pressed.
+/// The name of the parameter that says which button was pressed.
 pub const ACTION: &str = "do";
 
-/// What a browser sends of a form.
+/// The name-value pairs of a submitted form.
 pub type Filled = Vec<(String, String)>;
 
 #[derive(Clone, Debug)]
@@ -29,25 +29,25 @@ pub enum Kind {
     Amount,
     /// One per line.
     Amounts,
-    /// Per cent; hundredths of it in JSON.
+    /// A percentage; in JSON, hundredths of a per cent.
     Percent,
     Text,
-    /// What is looked for.
+    /// A search box.
     Search,
     /// Day and time.
     Moment,
     /// One per line.
     Texts,
-    /// Many lines of one text.
+    /// Multi-line text.
     Area,
     Choice(Vec<Choice>),
-    /// Any of these words.
+    /// Multiple choice.
     Words(Vec<Choice>),
-    /// Rows of texts under these heads.
+    /// A table of text inputs with these columns.
     Rows(Vec<Choice>),
 }
 
-/// A word of JSON, and what people read.
+/// An option's JSON value and its label.
 #[derive(Clone, Debug)]
 pub struct Choice {
     pub value: String,
@@ -64,9 +64,9 @@ pub struct Field {
     pub label: String,
     pub kind: Kind,
     help: String,
-    /// Begins a group: stands above this field and those that follow. With one in a form, the first field has one.
+    /// Starts a group of fields. If any field of a form has a heading, the first must have one.
     heading: Option<String>,
-    /// Before anything was typed.
+    /// The initial value.
     value: String,
     optional: bool,
     fixed: bool,
@@ -96,19 +96,19 @@ impl Field {
         self
     }
 
-    /// What it holds before anything was typed; of a flag: "true".
+    /// Set the initial value; "true" checks a flag.
     pub fn with(mut self, value: impl Into<String>) -> Field {
         self.value = value.into();
         self
     }
 
-    /// Left empty it is null.
+    /// Allow it to be empty, which reads as null.
     pub fn optional(mut self) -> Field {
         self.optional = true;
         self
     }
 
-    /// It is shown and sent, but not changed.
+    /// Make it read-only. It is still submitted.
     pub fn fixed(mut self, is_fixed: bool) -> Field {
         self.fixed = is_fixed;
         self
@@ -141,7 +141,7 @@ fn rows(filled: &Filled, field: &Field, columns: &[Choice]) -> Vec<Vec<String>> 
     (0..count).map(row).filter(|row| row.iter().any(|text| !text.is_empty())).collect()
 }
 
-/// The form as JSON, or a sentence about the first field that cannot be used.
+/// Parse the form into JSON. The error is a message about the first invalid field.
 pub fn read(words: &Words, fields: &[Field], filled: &Filled) -> Result<Map<String, Value>, String> {
     let mut object = Map::new();
     let mut group = None;
@@ -168,7 +168,7 @@ pub fn explain(words: &Words, mistake: &Mistake) -> String {
     words.find_filled(mistake.key, &mistake.args).unwrap_or_else(|| mistake.key.to_owned())
 }
 
-/// Why a field cannot be used: the text that says it, and what was given.
+/// The key of the error text, and the invalid input.
 type Unusable<'a> = (&'static str, &'a str);
 
 fn amount(text: &str) -> Result<Money, Unusable<'_>> {
@@ -210,12 +210,12 @@ fn value<'a>(field: &Field, filled: &'a Filled) -> Result<Value, Unusable<'a>> {
     })
 }
 
-/// Forms of earlier pages send "yes".
+/// Pages of earlier versions send "yes".
 fn is_checked(given: &str) -> bool {
     given == CHECKED || given == "yes"
 }
 
-/// JSON as a form has it before anything was typed.
+/// Convert JSON to a form's initial values.
 pub fn fill(fields: &[Field], object: &Value) -> Filled {
     let mut filled = Filled::new();
     for field in fields {
@@ -268,7 +268,7 @@ struct Drawn<'a> {
 #[template(path = "fields.html")]
 struct Fields<'a> {
     words: &'a Words,
-    /// So that several forms of a page have ids of their own.
+    /// Keeps element ids unique among the forms of a page.
     id: &'a str,
     fields: Vec<Drawn<'a>>,
     is_grouped: bool,
@@ -284,7 +284,7 @@ impl Fields<'_> {
     }
 }
 
-/// The fields as HTML, to stand in a form. `id` is the form's among those of the page.
+/// Render the fields as HTML. `id` must be unique among the page's forms.
 pub fn draw(words: &Words, id: &str, fields: &[Field], filled: &Filled) -> Result<String, Refusal> {
     drawn(words, id, fields, filled).map_err(|error| Refusal::failed(format!("form not drawn: {error}")))
 }
@@ -292,7 +292,7 @@ pub fn draw(words: &Words, id: &str, fields: &[Field], filled: &Filled) -> Resul
 fn drawn(words: &Words, id: &str, fields: &[Field], filled: &Filled) -> askama::Result<String> {
     let value = |field: &'_ Field| -> String {
         let typed = filled.iter().find(|(known, _)| *known == field.name).map(|(_, text)| text.trim().to_owned());
-        // What a browser does not send of a filled form was left empty.
+        // A field that is missing from a submitted form was left empty.
         typed.unwrap_or_else(|| if filled.is_empty() { field.value.clone() } else { String::new() })
     };
     let values: Vec<String> = fields.iter().map(value).collect();
@@ -332,13 +332,13 @@ fn draw_field<'a>(field: &'a Field, value: &'a str, filled: &Filled) -> Drawn<'a
     drawn
 }
 
-/// What a form does when it is sent.
+/// A submit button.
 #[derive(Clone, Debug)]
 pub struct Button {
-    /// Sent as [`ACTION`]; empty: nothing is sent for it.
+    /// Sent as [`ACTION`], unless empty.
     pub value: &'static str,
     pub label: String,
-    /// What is asked before: this cannot be undone.
+    /// The confirmation question, for an action that cannot be undone.
     question: Option<String>,
 }
 
@@ -353,10 +353,10 @@ impl Button {
     }
 }
 
-/// A form of a page, in a line or folded under its title.
+/// A form, shown inline or collapsed under its title.
 #[derive(Clone, Debug)]
 pub struct Form {
-    /// Folded under this title; empty: open.
+    /// If empty, the form is not collapsed.
     pub title: String,
     pub note: String,
     method: &'static str,
@@ -376,13 +376,13 @@ struct FormPage<'a> {
 }
 
 impl Form {
-    /// It changes something.
+    /// A form that changes something.
     pub fn post(title: impl Into<String>, action: impl Into<String>, buttons: Vec<Button>) -> Form {
         let (title, action, note) = (title.into(), action.into(), String::new());
         Form { title, note, method: "post", action, hidden: Vec::new(), fields: Vec::new(), buttons }
     }
 
-    /// It asks for another part of what is shown.
+    /// A filter or search form.
     pub fn get(action: impl Into<String>, fields: Vec<Field>, label: impl Into<String>) -> Form {
         Form { method: "get", fields, ..Form::post("", action, vec![button("", label)]) }
     }
@@ -403,7 +403,7 @@ impl Form {
         Form { note: note.into(), ..self }
     }
 
-    /// With what was typed, if it is the form that was sent.
+    /// Render the form. If it is the one that was submitted, it keeps what was typed.
     pub(crate) fn draw(&self, words: &Words, sent: &Filled) -> askama::Result<String> {
         let pressed = text(sent, ACTION);
         let is_open = !pressed.is_empty() && self.buttons.iter().any(|button| button.value == pressed);

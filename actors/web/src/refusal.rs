@@ -21,7 +21,7 @@ enum Form {
     #[default]
     Page,
     Json,
-    /// To the sign-in page, and back to this address afterwards.
+    /// Redirect to the sign-in page, and back afterwards.
     SignIn,
 }
 
@@ -31,17 +31,17 @@ pub struct Refusal {
     status: StatusCode,
     code: &'static str,
     text: String,
-    /// What the text in another language is filled with.
+    /// Arguments of the Fluent text.
     args: Vec<(&'static str, String)>,
-    /// Names the text in other languages, if the code does not.
+    /// The Fluent key, if it is not derived from the code.
     key: Option<&'static str>,
-    /// Of its page.
+    /// The language of the error page.
     language: Language,
     form: Form,
     next: String,
 }
 
-/// Paths of machines; their answers are JSON.
+/// Paths with this prefix are answered in JSON.
 const API: &str = "/api/";
 
 impl Refusal {
@@ -77,7 +77,7 @@ impl Refusal {
         Refusal::of_kit(StatusCode::FORBIDDEN, "OS-1005", Vec::new())
     }
 
-    /// What was sent cannot be used; the sentence says why.
+    /// The request is malformed; `text` says why.
     pub fn bad_request(text: impl Into<String>) -> Refusal {
         Refusal::new(StatusCode::BAD_REQUEST, "OS-1101", text)
     }
@@ -90,7 +90,7 @@ impl Refusal {
         Refusal { key: Some("refusal-no-such-page"), ..Refusal::not_found("There is no such page here.") }
     }
 
-    /// The rules of the shop say no; nothing was changed.
+    /// The request breaks a business rule; nothing was changed.
     pub fn against_rules(text: impl Into<String>) -> Refusal {
         Refusal::new(StatusCode::UNPROCESSABLE_ENTITY, "OS-1103", text)
     }
@@ -99,13 +99,13 @@ impl Refusal {
         Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, "OS-1104", text)
     }
 
-    /// Something here failed. The cause is for the log, not for the visitor.
+    /// An internal error. The cause is logged, not shown to the visitor.
     pub fn failed(cause: impl fmt::Display) -> Refusal {
         tracing::error!(cause = %cause, "request failed");
         Refusal::of_kit(StatusCode::INTERNAL_SERVER_ERROR, "OS-1201", Vec::new())
     }
 
-    /// Not now; the sentence says when.
+    /// Temporarily unavailable; `text` says when to retry.
     pub fn busy(text: impl Into<String>) -> Refusal {
         Refusal::new(StatusCode::SERVICE_UNAVAILABLE, "OS-1202", text)
     }
@@ -141,7 +141,7 @@ impl Refusal {
         }
     }
 
-    /// In the format that the sender of the request reads.
+    /// As JSON for API paths, otherwise as a page.
     #[must_use]
     pub fn for_request(self, request: &HttpRequest) -> Refusal {
         if request.path().starts_with(API) { self.as_json() } else { self }
@@ -156,12 +156,12 @@ struct Page<'a> {
     text: String,
 }
 
-/// For the whole server: what was refused is said in the visitor's language.
+/// Middleware that renders refusal pages in the visitor's language.
 pub async fn in_language(
     request: ServiceRequest,
     next: Next<impl MessageBody + 'static>,
 ) -> Result<ServiceResponse<BoxBody>, Error> {
-    // The request is gone after the call.
+    // The call consumes the request.
     let language = Language::of(request.request());
     let answer = next.call(request).await?;
     let refusal = answer.response().error().and_then(|error| error.as_error::<Refusal>());

@@ -1,4 +1,4 @@
-//! Which business day a store has: that of its open shifts, so that a till that opens after midnight joins the others.
+//! A store's business day is that of its open shifts, so a till that opens after midnight joins the others.
 
 use domain::shift::SHIFT_MAX;
 use messages::v1::requests::{AskBusinessDay, BusinessDay};

@@ -1,7 +1,7 @@
-//! Marked units: may this one be sold, or come back, on this receipt?
+//! Decides whether a marked unit may be sold or returned on a receipt.
 //!
-//! Two answers are kept apart. A claim of another open receipt is valid wherever it was made. What a closed receipt did
-//! is best known above, where all stores meet, but only if nothing from this node is still on its way there.
+//! There are two kinds of conflict. A claim by another open receipt counts wherever it was made. For closed receipts
+//! the head office knows best, since it sees all stores, but only if this node has no unsent documents.
 
 use chrono::TimeDelta;
 use domain::ids::ReceiptId;
@@ -16,14 +16,14 @@ use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, Q
 use super::{AnswerError, Asker, TradeAnswers};
 use crate::marks::{RETURNED, SOLD};
 
-/// A receipt that is open longer than this loses its claim; a till that goes on with it asks again before payment.
+/// A claim expires after this long. A till whose receipt is still open claims again before payment.
 pub const CLAIM_LAPSES: TimeDelta = TimeDelta::minutes(30);
 
 enum Here {
     Yes,
-    /// Another open receipt has it.
+    /// Claimed by another open receipt.
     Held(ReceiptId),
-    /// A closed receipt sold it, or took it back, already.
+    /// Already sold or returned on a closed receipt.
     Settled(ReceiptId),
 }
 
@@ -54,7 +54,7 @@ impl TradeAnswers {
         }
     }
 
-    /// None: there is nobody above, or nobody who answers.
+    /// `None` if there is no parent node or it does not answer.
     async fn claim_above(&self, claim: &ClaimMark) -> Option<MarkClaimed> {
         let answer = self.above.as_ref()?.ask(CLAIM_MARK, to_body(claim)).await;
         match answer.map(|body| from_body(&body)) {
@@ -70,7 +70,7 @@ impl TradeAnswers {
         }
     }
 
-    /// `settled_above`: what a closed receipt did with it is known better above, and there it is free.
+    /// `settled_above`: the parent node says the unit is available, which overrides closed receipts stored here.
     async fn claim_here(&self, asker: &Asker<'_>, claim: &ClaimMark, settled_above: bool) -> Result<Here, AnswerError> {
         let transaction = self.database.begin().await?;
         let here = hold(&transaction, asker, claim, settled_above, self.clock.now_ms()).await?;
@@ -95,7 +95,7 @@ async fn hold(
     let done = if claim.returns { RETURNED } else { SOLD };
     let mark = mark::Entity::find_by_id(claim.identity.clone()).one(transaction).await?;
     match mark.filter(|mark| mark.state == done) {
-        // Its document came before this repeat of the question.
+        // The closed receipt arrived before this repeated request.
         Some(mark) if mark.receipt == claim.receipt.0 => return Ok(Here::Yes),
         Some(mark) if !settled_above => return Ok(Here::Settled(ReceiptId(mark.receipt))),
         _ => {}

@@ -1,4 +1,4 @@
-//! Receipts that were put aside: the list, and taking one.
+//! Listing and taking parked receipts.
 
 use chrono::TimeDelta;
 use domain::ids::{ReceiptId, TillId};
@@ -14,15 +14,15 @@ use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, QueryFilter, QueryOrde
 use super::{AnswerError, Asker, TradeAnswers};
 use crate::parked::{PARKED, RECALLED, TAKEN};
 
-/// A till that took a receipt and never said what became of it has failed: another may take it.
+/// If a till takes a receipt and reports nothing for this long, it is assumed dead and another till may take it.
 pub const TAKE_LAPSES: TimeDelta = TimeDelta::minutes(10);
-/// Most rows of the list: a person reads it.
+/// A cashier will not read a longer list.
 const LISTED_MAX: u64 = 200;
-/// Receipts of its own that a till may ask about.
+/// How many of its own parked receipts a till may ask about.
 const OWN_MAX: usize = 200;
 
 impl TradeAnswers {
-    /// Newest first: what was just parked is what people look for.
+    /// Newest first: cashiers usually want the one just parked.
     pub(super) async fn list_parked(&self, asker: &Asker<'_>, asked: ListParked) -> Result<ParkedList, AnswerError> {
         let rows = Entity::find()
             .filter(Column::Store.eq(asker.store))
@@ -42,7 +42,7 @@ impl TradeAnswers {
         Ok(ParkedList { parked, gone: gone.into_iter().map(|row| ReceiptId(row.uid)).collect() })
     }
 
-    /// Nobody has it, or the till that took it was not heard of again.
+    /// Not taken, or taken so long ago that the claim has expired.
     fn is_free(&self) -> Condition {
         let lapsed = self.clock.now_ms() - TAKE_LAPSES.num_milliseconds();
         Condition::any()
@@ -50,12 +50,12 @@ impl TradeAnswers {
             .add(Condition::all().add(Column::State.eq(TAKEN)).add(Column::TakenMs.lte(lapsed)))
     }
 
-    /// One statement decides, so of two tills one is first.
+    /// A single UPDATE decides which of two competing tills wins.
     pub(super) async fn take_parked(&self, asker: &Asker<'_>, question: TakeParked) -> Result<Taken, AnswerError> {
         let till = asker.till()?;
         let uid = question.uid.0;
         let own = Condition::all().add(Column::State.eq(TAKEN)).add(Column::TakenBy.eq(till));
-        // First look, then take: a receipt that arrives in between is not taken for one that somebody has.
+        // Check first, or a receipt that arrives just after the UPDATE would be reported as taken by another till.
         let find = || Entity::find_by_id(uid).filter(Column::Store.eq(asker.store)).one(&self.database.writer);
         if find().await?.is_none() {
             return Ok(Taken::Unknown);
@@ -103,7 +103,7 @@ fn shown(row: &Model, receipt: &Receipt) -> ParkedReceipt {
     }
 }
 
-/// The columns are wider than they need to be: what is in them came from 32 bits.
+/// The columns are 64 bits wide, but their values came from `u32`.
 fn narrow(number: i64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

@@ -1,4 +1,4 @@
-//! The sale whose goods come back: what is known here, and what the node above knows besides.
+//! Finds the original sale for a return, combining local data with the parent node's.
 
 use domain::ids::ReceiptId;
 use link::requests::{FIND_RECEIPT, FIND_SALE, RequestError, UNREACHABLE};
@@ -10,17 +10,17 @@ use uuid::Uuid;
 use super::{AnswerError, Asker, TradeAnswers};
 use crate::find_receipt::{FindError, find_sale, returned_of};
 
-/// What the node above said.
+/// The parent node's answer.
 enum Heard {
     Found(Box<FoundReceipt>),
     NotKnown,
-    /// It could not be asked, or there is none.
+    /// It is unreachable, or there is none.
     Nothing,
     Refused(String),
 }
 
 impl TradeAnswers {
-    /// The question from before there were other ways to find a sale: the body is the uid as text.
+    /// The legacy request, whose body is the uid as text.
     pub(super) async fn receipt(&self, asker: &Asker<'_>, body: &[u8]) -> Result<FoundReceipt, AnswerError> {
         let text = String::from_utf8_lossy(body);
         let uid = Uuid::parse_str(text.trim()).map_err(|_| FindError::NotUid { text: text.clone().into_owned() })?;
@@ -44,7 +44,7 @@ impl TradeAnswers {
     ) -> Result<FoundReceipt, AnswerError> {
         let own = find_sale(&self.database.reader, by, asker.store).await;
         let what = match own {
-            // Asked all the same: goods of a sale here may have come back elsewhere.
+            // Ask anyway: goods sold here may have been returned at another store.
             Ok(mut own) => {
                 if let Heard::Found(above) = self.hear(type_id, body).await {
                     merge(&mut own.returned, above.returned);
@@ -56,7 +56,7 @@ impl TradeAnswers {
         };
         match self.hear(type_id, body).await {
             Heard::Found(mut above) => {
-                // What came back here and is still on its way up.
+                // Add local returns that have not reached the parent yet.
                 let own = returned_of(&self.database.reader, above.receipt.uid.0).await?;
                 merge(&mut above.returned, own);
                 Ok(*above)
@@ -87,7 +87,7 @@ impl TradeAnswers {
     }
 }
 
-/// A return that both know of counts once.
+/// A return known to both nodes counts once.
 fn merge(own: &mut Vec<ReturnedLine>, others: Vec<ReturnedLine>) {
     for other in others {
         if !own.iter().any(|known| known.by == other.by && known.line == other.line) {

@@ -1,4 +1,4 @@
-//! Notes for loss prevention: few, so each is written by itself, by the id of its document.
+//! Loss prevention events. They are rare, so they are inserted one by one, keyed by document id.
 
 use domain::word::word_of;
 use link::apply::Outcome;
@@ -22,7 +22,7 @@ pub(super) async fn noted(
         store: Set(store),
         till: Set(till),
         shift: Set(number),
-        // Between shifts it belongs to the day on the till's clock.
+        // Outside a shift, use the till's local date.
         business_day: Set(shift.map_or_else(|| noted.at.date_naive(), |shift| shift.business_day)),
         at_ms: Set(noted.at.timestamp_millis()),
         offset_s: Set(i64::from(noted.at.offset().local_minus_utc())),

@@ -1,7 +1,7 @@
-//! What must be true of a document before it may change a total.
+//! Checks that a document must pass before it may change a total.
 //!
-//! Only sums are checked: how a price, a discount or a tax came about is the till's business, and a till of a newer
-//! version may know a rule that this node does not.
+//! Only sums are checked. Prices, discounts and tax are the till's responsibility, and a newer till may apply rules
+//! that this node does not know.
 
 use domain::limits::LINES_MAX;
 use std::collections::BTreeMap;
@@ -52,7 +52,7 @@ fn in_range(what: impl Fn() -> String, amount: Money) -> Result<i64, Wrong> {
     }
 }
 
-/// Bounds of everything that is going to be summed. For receipts that were cancelled too.
+/// Range checks on every value that will be summed. They apply to cancelled receipts too.
 pub(crate) fn bounds(receipt: &Receipt) -> Result<(), Wrong> {
     if receipt.lines.len() > LINES_MAX {
         return Err(Wrong::TooLong { lines: receipt.lines.len() });
@@ -79,12 +79,12 @@ pub(crate) fn bounds(receipt: &Receipt) -> Result<(), Wrong> {
     Ok(())
 }
 
-/// The sums of a closed receipt, within [`bounds`].
+/// Check that a closed receipt adds up. It must have passed [`bounds`].
 pub(crate) fn sums(receipt: &Receipt) -> Result<(), Wrong> {
     let kept = || receipt.lines.iter().filter(|line| !line.voided);
     let total = receipt.total;
     let lines: Money = kept().map(|line| line.amount).sum();
-    // What was rounded is in the lines.
+    // Rounding is already included in the lines.
     if lines != total {
         return Err(Wrong::Total { lines, total });
     }
@@ -103,7 +103,7 @@ pub(crate) fn sums(receipt: &Receipt) -> Result<(), Wrong> {
         rates.entry(sum.rate).or_default().1 += sum.amount;
     }
     for (rate, (lines, vat, count)) in rates {
-        // A profile may round once per rate instead of once per line: that is half a minor unit per line apart at most.
+        // VAT may be rounded per rate instead of per line, which differs by at most half a minor unit per line.
         if (lines - vat).abs().minor() > (count + 1) / 2 {
             return Err(Wrong::Vat { rate, lines, vat });
         }

@@ -1,4 +1,4 @@
-//! Incidents as the ledger writes them: each once, whatever is delivered again.
+//! Records incidents, each only once even if its document is delivered again.
 
 use sea_orm::{DatabaseTransaction, DbErr, Value};
 use uuid::Uuid;
@@ -9,8 +9,8 @@ pub(crate) const RETURNED_MORE_THAN_SOLD: &str = "returned_more_than_sold";
 pub(crate) const PARKED_RECALLED_TWICE: &str = "parked_recalled_twice";
 pub(crate) const MARK_SOLD_TWICE: &str = "mark_sold_twice";
 
-/// A row: an incident of a kind about the same thing, by the same receipt, is there once. `place` and `at_ms` are those
-/// of the receipt that made it an incident.
+/// An incident's row. The id is derived from the kind, subject and receipt, which makes the insert idempotent. Store,
+/// till and `at_ms` are those of the receipt that caused it.
 pub(super) fn row(
     kind: &'static str,
     receipt: Uuid,

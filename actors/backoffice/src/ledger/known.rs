@@ -1,4 +1,4 @@
-//! Which receipts of a batch are here already, by uid and by number (BO-1).
+//! Detects receipts that are already stored, by uid and by number (BO-1).
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -16,7 +16,7 @@ use super::page::whole;
 use super::tills::Tills;
 use crate::bulk::VARIABLES_MAX;
 
-/// The rest of the variables is for days: a batch has at most as many as receipts.
+/// Leaves half of the bound values for days: a batch has at most one day per receipt.
 const UIDS_MAX: usize = VARIABLES_MAX / 2;
 
 type Number = (String, i64, i64);
@@ -53,13 +53,13 @@ impl Known {
             let (store, till, sequence) = number(receipt);
             uids.push(receipt.uid.0);
             days.insert(receipt.business_day);
-            // A number above all known ones is not looked for: in a large table that is most of the work of a batch.
+            // Skip numbers above the highest known one: on a large table these lookups would dominate the batch.
             if sequence <= tills.last_sequence(&store, till) {
                 sequences.entry((store, till)).or_default().push(sequence);
             }
         }
         let columns = [Column::Uid, Column::Store, Column::Till, Column::Sequence];
-        // A receipt that comes again has the same day: of a table that is split by months only those are looked at.
+        // A redelivered receipt has the same day, so only those days' monthly partitions need searching.
         let is_in_months = transaction.get_database_backend() == DbBackend::Postgres;
         let theirs = Condition::all().add_option(is_in_months.then(|| Column::BusinessDay.is_in(days)));
         for some in uids.chunks(UIDS_MAX) {
@@ -89,7 +89,7 @@ impl Known {
         }
     }
 
-    /// Note the receipt; false if it was known.
+    /// Remember the receipt. Returns false for a duplicate.
     pub(super) fn take(&mut self, receipt: &Receipt) -> Result<bool, Wrong> {
         let number = number(receipt);
         if let Some(before) = self.uids.get(&receipt.uid.0) {

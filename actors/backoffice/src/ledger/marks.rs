@@ -1,7 +1,7 @@
-//! Marked units: which receipt sold each last, or took it back, and the claims that end with their receipt.
+//! Tracks the receipt that last sold or returned each marked unit, and releases the claims of finished receipts.
 //!
-//! Tills deliver in any order, so the later of two events counts, not the later to arrive. A unit that is sold twice
-//! stays in both receipts and is an incident: nothing that a customer paid for is refused.
+//! Tills deliver in any order, so event time decides, not arrival order. A unit sold twice stays on both receipts and
+//! raises an incident: a paid sale is never rejected.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,7 @@ use crate::marks::{RETURNED, SOLD};
 
 #[derive(Default)]
 pub(super) struct Marks {
-    /// Receipts that ended: what they still hold is free, or it is sold.
+    /// Finished receipts, whose claims are to be removed.
     ended: Vec<Uuid>,
     events: Vec<Model>,
 }

@@ -1,4 +1,4 @@
-//! What a batch of receipts adds to the database: rows, sums, what came back, marked units, and what was put aside.
+//! The writes for a batch of receipts: rows, totals, returned lines, marked units and parked receipts.
 
 use chrono::Timelike;
 use domain::word::word_of;
@@ -73,7 +73,7 @@ impl Page {
     }
 }
 
-/// A receipt's number in the database. None is so large that it does not fit.
+/// A receipt number as the database stores it. Real numbers always fit.
 pub(super) fn whole(sequence: u64) -> i64 {
     i64::try_from(sequence).unwrap_or(i64::MAX)
 }

@@ -1,4 +1,4 @@
-//! Receipts that were put aside, and who took them up. The two come from different tills and in either order.
+//! Parked receipts and their recalls. The two may come from different tills, in either order.
 
 use link::apply::Outcome;
 use messages::v1::document::{ParkedRecalled, ReceiptParked};
@@ -62,7 +62,7 @@ async fn settle(transaction: &DatabaseTransaction, parked: Uuid) -> Result<(), D
     Ok(())
 }
 
-/// Few, so each is written by itself.
+/// Recalls are rare, so they are inserted one by one.
 pub(super) async fn recalled(transaction: &DatabaseTransaction, recalled: ParkedRecalled) -> Result<Outcome, DbErr> {
     use parked_recall::Column;
     let before = parked_recall::Entity::find()

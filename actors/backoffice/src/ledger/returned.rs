@@ -1,7 +1,7 @@
-//! What came back of each line, and the incident when it is more than was sold (BO-4).
+//! Tracks returns per sold line, and raises an incident when more is returned than was sold (BO-4).
 //!
-//! The sale and its return may be made at different tills and arrive in either order, so both arrivals look at the
-//! other. A return that names its sale by the fiscal document counts the same once that sale is here ([`fiscal`]).
+//! A sale and its return may come from different tills in either order, so each is checked against the other on
+//! arrival. A return that refers to a fiscal document is counted once that sale has arrived ([`fiscal`]).
 
 mod excess;
 mod fiscal;
@@ -33,11 +33,11 @@ impl std::ops::AddAssign for Back {
 
 #[derive(Default)]
 pub(super) struct Returned {
-    /// The sales of this batch, and those that its returns are of.
+    /// The sales in this batch, and those that its returns refer to.
     sales: HashMap<Uuid, Receipt>,
-    /// By sold receipt, its line, and the return that brought it.
+    /// Keyed by sale, line and return.
     back: BTreeMap<(Uuid, i64, Uuid), Back>,
-    /// By sold receipt, the return that brought something of it last.
+    /// The latest return of each sale.
     brought_by: HashMap<Uuid, Receipt>,
     /// Returns that name their sale by its fiscal document.
     by_fiscal: Vec<Receipt>,
@@ -62,7 +62,7 @@ impl Returned {
         }
     }
 
-    /// After the receipts of the batch are written.
+    /// Call after the batch's receipts have been written.
     pub(super) async fn write(mut self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
         let arrived: HashSet<Uuid> = self.sales.keys().copied().collect();
         let pairs = fiscal::pairs(transaction, &self.sales, &self.by_fiscal).await?;
@@ -78,7 +78,7 @@ impl Returned {
         self.look_for_too_much(transaction, &arrived).await
     }
 
-    /// Spread what came back by a fiscal document over the lines that were sold by it.
+    /// Allocate returns by fiscal document to the lines of their sales.
     async fn count(
         &mut self,
         transaction: &DatabaseTransaction,
@@ -117,7 +117,7 @@ impl Returned {
         let mut incidents: Vec<Value> = Vec::new();
         for ((uid, line), back) in all {
             let Some(sale) = self.sales.get(&uid) else { continue };
-            // The return that tipped it, or, if the sale is the later one to arrive, the sale.
+            // Attribute it to the return that exceeded the sale, or to the sale if that arrived last.
             let cause = self.brought_by.get(&uid).unwrap_or(sale);
             if let Some(row) = excess::incident(transaction, sale, line, &back, cause).await? {
                 incidents.extend(row);
@@ -127,7 +127,7 @@ impl Returned {
     }
 }
 
-/// All that came back of these sales so far.
+/// All returned lines of these sales so far.
 async fn rows_of(transaction: &DatabaseTransaction, sales: Vec<Uuid>) -> Result<Vec<returned_line::Model>, DbErr> {
     let mut rows = Vec::new();
     for some in sales.chunks(VARIABLES_MAX) {
@@ -137,7 +137,7 @@ async fn rows_of(transaction: &DatabaseTransaction, sales: Vec<Uuid>) -> Result<
     Ok(rows)
 }
 
-/// Closed receipts that are here.
+/// Load the closed receipts among `uids`.
 async fn load(transaction: &DatabaseTransaction, uids: Vec<Uuid>) -> Result<HashMap<Uuid, Receipt>, DbErr> {
     let mut receipts = HashMap::new();
     for some in uids.chunks(VARIABLES_MAX) {

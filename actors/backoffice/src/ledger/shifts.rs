@@ -1,4 +1,4 @@
-//! Shifts and cash movements. They are few, so each is written by itself.
+//! Shifts and cash movements. They are rare, so they are written one by one.
 
 use chrono::{DateTime, FixedOffset};
 use domain::word::word_of;

@@ -1,6 +1,6 @@
 //! The latest state of each till that a batch mentions, changed in memory and written once.
 //!
-//! A document that was parked may be applied long after its followers, so only a later one changes what is shown.
+//! A parked document may be applied long after its successors, so an older document never overwrites the state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +30,7 @@ impl Tills {
         Ok(Tills { states, changed: BTreeSet::new() })
     }
 
-    /// The highest receipt number that is known of a till.
+    /// The till's highest known receipt number.
     pub(super) fn last_sequence(&self, store: &str, till: i64) -> i64 {
         self.states.get(&(store.to_owned(), till)).map_or(0, |state| state.last_sequence)
     }
@@ -50,7 +50,7 @@ impl Tills {
         })
     }
 
-    /// A number was spent without a sale.
+    /// A cancelled or parked receipt used up a number.
     pub(super) fn number(&mut self, receipt: &Receipt) {
         let state = self.of(receipt.store.as_str(), receipt.till.0);
         state.last_sequence = state.last_sequence.max(whole(receipt.sequence));

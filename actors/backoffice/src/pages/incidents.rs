@@ -1,4 +1,4 @@
-//! What needs a person's look: incidents of the trade, and documents that could not be applied.
+//! The page of incidents and of documents that could not be applied.
 
 use actix_web::HttpResponse;
 use askama::Template;

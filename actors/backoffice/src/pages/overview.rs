@@ -1,4 +1,4 @@
-//! The first page: today's trade at a glance, live.
+//! The home page: today's sales at a glance, live.
 
 use std::cmp::Reverse;
 
@@ -19,7 +19,7 @@ use crate::now::TradeNow;
 
 pub const PATH: &str = "/";
 pub const LIVE: &str = "/live/overview";
-/// Stores on this page, those with the largest trade first; all are on their own page.
+/// Only the stores with the highest sales are shown; the stores page lists all.
 const STORES_SHOWN: usize = 12;
 
 #[derive(Template)]
@@ -94,7 +94,7 @@ fn figures(words: &Words, now: &TradeNow) -> [Figure; 5] {
 }
 
 fn hours<'a>(words: &'a Words, now: &TradeNow) -> Hours<'a> {
-    // Every hour between the first and the last, so that a quiet hour is seen as quiet.
+    // Include hours without sales, so that they show as gaps.
     let hours = now.by_hour.first_key_value().zip(now.by_hour.last_key_value());
     let hours = hours.map_or(0..0, |((first, _), (last, _))| *first..last + 1);
     let by_hour: Vec<(i64, Sold)> =

@@ -1,4 +1,4 @@
-//! What an address asks of a report, for pages, files and the interface alike.
+//! Query parameters of a report, shared by pages, exports and the REST API.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ pub struct Query {
     to: String,
     store: String,
     format: String,
-    /// What only some reports take.
+    /// Report-specific parameters.
     #[serde(flatten)]
     more: BTreeMap<String, String>,
 }
@@ -67,7 +67,7 @@ pub fn refused(error: ReportError) -> Refusal {
     }
 }
 
-/// The same for a page: wrong arguments are explained in the visitor's language.
+/// Like [`refused`], but explains wrong arguments in the visitor's language.
 pub fn refused_in(words: &Words, error: ReportError) -> Refusal {
     Refusal::bad_request(match error {
         ReportError::DaysTurnedRound { from, to } => {

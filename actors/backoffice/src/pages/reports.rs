@@ -1,4 +1,4 @@
-//! Every report of the list as a page with its files. The sales report has a page of its own, with a chart.
+//! The generic report page and its exports. The sales report has its own page, with a chart.
 
 use std::collections::BTreeMap;
 
@@ -19,23 +19,22 @@ use super::query::{self, last_days, link, refused_in};
 use crate::reports::{self, Arguments, Report};
 
 pub const PATH: &str = "/reports";
-/// Rows of a page; files have all.
+/// Exports are not limited.
 const ROWS_SHOWN: usize = 500;
-/// Days that the page shows when nothing else is asked for: these reports read documents, not sums.
+/// The default period. It is short because these reports read documents, not totals.
 const DAYS_SHOWN: i64 = 7;
-/// The page of sales has both.
+/// Both are covered by the sales page.
 const WITH_OWN_PAGE: [&str; 2] = ["sales", "store_sales"];
-/// Columns of days, or of days and times.
+/// Columns that hold a date, or a date and time.
 const MOMENTS: [&str; 4] = ["day", "at", "opened", "closed"];
 
-/// A report on its page.
 #[derive(Template)]
 #[template(path = "report.html")]
 pub struct Body<'a> {
     pub words: &'a Words,
     pub path: &'a str,
     pub arguments: &'a Arguments,
-    /// Codes, and whether it is the one that was asked for.
+    /// Each store's code, and whether it is selected.
     pub stores: Vec<(String, bool)>,
     pub table: Table,
     pub cut_at: Option<usize>,
@@ -43,28 +42,28 @@ pub struct Body<'a> {
     pub switch_of: String,
     pub switch: Vec<Choice>,
     pub takes: Vec<Taken>,
-    /// A picture, and a note on it.
+    /// The SVG and an optional note.
     pub chart: Option<(String, Option<String>)>,
     pub note: String,
 }
 
-/// A page to go to.
+/// A link in the switcher above the report.
 pub struct Choice {
     pub label: String,
     pub href: String,
     pub here: bool,
 }
 
-/// What only some reports can be asked for.
+/// A drop-down for a report-specific parameter.
 pub struct Taken {
     name: &'static str,
     title: String,
-    /// A value, its word, and whether it is chosen.
+    /// Each option's value and label, and whether it is selected.
     values: Vec<(&'static str, String, bool)>,
 }
 
 impl<'a> Body<'a> {
-    /// The page at `path` of what was made with these arguments.
+    /// The page at `path` for the result `made`.
     pub fn new(
         page: &'a Page<ViewSales, Trade>,
         path: &'a str,
@@ -95,7 +94,7 @@ impl<'a> Body<'a> {
     }
 }
 
-/// The first rows, with the totals of all. `key` draws what stands first in a row, if it is more than a text.
+/// The first rows, with totals over all rows. `key` may override how a row's first cell is drawn.
 pub fn table(
     words: &Words,
     caption: String,
@@ -138,7 +137,6 @@ fn shown(words: &Words, column: &ReportColumn, cell: &ReportCell) -> String {
     }
 }
 
-/// The reports that are shown here.
 fn shown_here() -> impl Iterator<Item = &'static Report> {
     reports::all().iter().filter(|report| !WITH_OWN_PAGE.contains(&report.name))
 }
@@ -151,7 +149,7 @@ fn title(words: &Words, name: &str) -> String {
     words.say(&format!("report-{}", name.replace('_', "-")))
 }
 
-/// The first of the list.
+/// Redirect to the first report.
 pub async fn first(_: Page<ViewSales, Trade>) -> Result<HttpResponse, Refusal> {
     let report = shown_here().next().ok_or_else(Refusal::no_such_page)?;
     Ok(seen_at(&path(report.name)))
@@ -193,7 +191,7 @@ fn taken_by(words: &Words, taken: reports::Choice, arguments: &Arguments) -> Tak
     Taken { name: taken.name, title: ReportColumn::text(taken.name).title(words), values: values.collect() }
 }
 
-/// For people, and for machines under `/api`.
+/// Serves both downloads and `/api`.
 pub async fn export(
     page: Page<ViewSales, Trade>,
     name: Path<String>,

@@ -23,14 +23,14 @@ use crate::reports::Arguments;
 use crate::reports::sales::{SALES, names, newest_day};
 
 pub const PATH: &str = "/sales";
-/// Days that the page shows when nothing else is asked for.
+/// The default period.
 const DAYS_SHOWN: i64 = 31;
-/// Bars of a report whose keys have no order in time: the largest.
+/// A chart that is not a time series shows only this many of the largest bars.
 const LARGEST_SHOWN: usize = 12;
 /// A longer name would leave no room for its bar.
 const LABEL_CHARS_MAX: usize = 28;
 
-/// The day of a store, by hour.
+/// The link to a store's hourly sales on one day.
 pub fn link_to_store(store: &str, day: NaiveDate) -> String {
     let (by, store) = (Some("hour".to_owned()), Some(store.to_owned()));
     link(PATH, &Arguments { by, from: Some(day), to: Some(day), store, ..Arguments::default() }, None)
@@ -76,7 +76,7 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
     page.draw(&words.say("sales-menu"), PATH, &body)
 }
 
-/// The picture, and a note when it does not show all.
+/// The SVG, and a note if bars were left out.
 fn chart(words: &Words, by: &str, made: &Made, names: &BTreeMap<String, String>) -> Option<(String, Option<String>)> {
     let net = made.column("net")?;
     let mut bars: Vec<(&ReportCell, Money)> = made
@@ -115,7 +115,7 @@ fn chart(words: &Words, by: &str, made: &Made, names: &BTreeMap<String, String>)
     Some((drawn?, note))
 }
 
-/// Without its year, which the bars beside it share.
+/// The date without the year, for a bar's label.
 fn short_day(words: &Words, day: &str) -> String {
     let form = if words.language() == Language::En { "%m-%d" } else { "%d.%m" };
     day.parse::<NaiveDate>().map_or_else(|_| day.to_owned(), |day| day.format(form).to_string())

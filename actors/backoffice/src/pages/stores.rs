@@ -1,4 +1,4 @@
-//! Stores and their tills, live: who is linked, since when, what waits, and what each till did last.
+//! The live page of stores and tills: connection state, unsent documents and each till's last receipt.
 
 use actix_web::HttpResponse;
 use askama::Template;
@@ -40,7 +40,7 @@ fn link(words: &Words, store: &StoreNow) -> Cell {
 }
 
 fn stores(words: &Words, now: &TradeNow) -> Table {
-    // Above zero somebody should look.
+    // Any count above zero needs attention.
     let warning = |count: u64| Cell::text(words.count(count)).tone(if count > 0 { "bad" } else { "" });
     let time = |at_ms: Option<i64>| words.time(at_ms.unwrap_or(0), now.offset());
     let catalogue = |link: &PeerStatus| link.datasets.get(ITEMS).map(|version| words.count(*version));
@@ -91,7 +91,7 @@ pub async fn page(page: Page<ViewStores, Trade>) -> Result<HttpResponse, Refusal
     page.draw_live(&page.say("stores-menu"), PATH, LIVE, &body)
 }
 
-/// Compare every row that stores have with those here, and correct what differs.
+/// Compare the stores' datasets with ours, row by row, and repair differences.
 pub async fn compare(page: Page<OperateNode, Trade>) -> Result<HttpResponse, Refusal> {
     if let Some(links) = &page.compare {
         links.tell(CompareDatasets).map_err(Refusal::failed)?;

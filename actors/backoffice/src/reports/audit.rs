@@ -1,4 +1,4 @@
-//! What loss prevention looks at: what a supervisor allowed, drawers opened, reprints, locks, wrong PINs.
+//! The loss prevention report: supervisor approvals, drawer openings, reprints, locks and wrong PINs.
 
 use futures_util::future::BoxFuture;
 use migrations::entity::audit::{Column as AuditColumn, Entity};
@@ -27,7 +27,7 @@ const KIND: Choice = Choice {
     ],
 };
 
-/// Kinds whose subject is a right or another word; else it is a code or a number.
+/// Kinds whose subject is translatable, such as a right. Other subjects are codes or numbers.
 const SUBJECT_IS_WORD: [&str; 5] = ["approved", "drawer_opened", "declined", "locked", "conflict_settled"];
 
 pub const AUDIT: Report = Report { name: "audit", by: &[], takes: &[KIND], run };

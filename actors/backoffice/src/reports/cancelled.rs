@@ -1,4 +1,4 @@
-//! Receipts that were given up: goods were rung up and nobody paid.
+//! Cancelled receipts: goods were rung up but not paid for.
 
 use domain::rights::Right;
 use futures_util::future::BoxFuture;

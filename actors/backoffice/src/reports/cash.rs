@@ -1,5 +1,5 @@
-//! Cash by shift: the float, each movement with its kind and reason, and at the end what was counted and what was over
-//! or short. `note` has the reason of a movement and the pieces of a count.
+//! Cash by shift: the float, each movement with its kind and reason, the closing count and the over/short. `note` holds
+//! a movement's reason or a count's denominations.
 
 use futures_util::future::BoxFuture;
 use messages::v1::document::{Pieces, ShiftClosed};
@@ -49,7 +49,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             .column(Column::text("at"), |(_, at, ..)| at.clone())
             .word("kind", |(_, _, kind, ..)| kind.clone())
             .text("operator", |(_, _, _, operator, ..)| operator.clone())
-            // Its parts are of different kinds, so their sum says nothing.
+            // Not summed: the rows are of different kinds.
             .money("amount", |(.., amount, _)| *amount)
             .text("note", |(.., note)| note.clone());
         Ok(made.table())

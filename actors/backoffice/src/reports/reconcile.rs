@@ -1,5 +1,5 @@
-//! Each closed shift against its receipts as they are stored here: are all numbers there, does each receipt add up, and
-//! do they make the totals that the till printed? A row that says `ok`, or one for each thing that is wrong.
+//! Reconciles each closed shift with its stored receipts: no number is missing, each receipt adds up, and together they
+//! match the totals that the till printed. A shift gets one `ok` row, or one row per finding.
 
 mod sums;
 
@@ -28,7 +28,7 @@ const TOLD_MAX: usize = 50;
 const OK: &str = "ok";
 const MISSING: &str = "missing";
 
-/// What is wrong with a receipt, with numbers that are missing, or with the shift: then there is no number.
+/// A problem with a receipt, a gap in the numbers, or the shift as a whole (then `number` is empty).
 struct Finding {
     number: String,
     text: String,
@@ -54,7 +54,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
     })
 }
 
-/// How many numbers the shift took, and what is wrong.
+/// The shift's receipt count and findings.
 async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i64, Vec<Finding>), ReportError> {
     let mut findings = Vec::new();
     let mut sums = Sums::default();
@@ -99,7 +99,7 @@ async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i6
     Ok((receipts, findings))
 }
 
-/// The number that the till gave before this one, in whatever shift; zero if there is none here.
+/// The till's previous receipt number in any shift; zero if none is stored.
 async fn number_before(database: &DatabaseConnection, row: &Model) -> Result<i64, ReportError> {
     let before: Option<Option<i64>> = Entity::find()
         .select_only()
@@ -122,7 +122,7 @@ fn missing(before: i64, number: i64) -> Option<Finding> {
     Some(Finding { number, text: MISSING.to_owned() })
 }
 
-/// A stored receipt against itself.
+/// Check a stored receipt for internal consistency.
 fn judge(row: &Model, receipt: &Receipt) -> Result<(), String> {
     if receipt.uid.0 != row.uid || receipt.sequence != u64::try_from(row.sequence).unwrap_or(0) {
         return Err(format!("its body is that of receipt {} with number {}", receipt.uid, receipt.sequence));

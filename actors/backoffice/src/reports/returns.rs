@@ -1,4 +1,4 @@
-//! Goods that came back, with the sale that they were sold in, if it is known.
+//! Returns, each with its original sale if known.
 
 use domain::rights::Right;
 use futures_util::future::BoxFuture;
@@ -13,7 +13,7 @@ const WITHOUT_RECEIPT: Choice = Choice { name: "without_receipt", values: &["yes
 
 pub const RETURNS: Report = Report { name: "returns", by: &[], takes: &[WITHOUT_RECEIPT], run };
 
-/// Acts of a return that a supervisor may have to allow.
+/// The rights that a return may need a supervisor for.
 const RIGHTS: [Right; 4] =
     [Right::ReturnByReceipt, Right::ReturnWithoutReceipt, Right::ReturnByFiscalCode, Right::RefundInCash];
 

@@ -1,4 +1,4 @@
-//! What reports of single documents share: which rows they read, and how a time, a number and an amount are shown.
+//! Queries and cell formatting shared by reports that list individual documents.
 
 use std::collections::HashMap;
 
@@ -16,18 +16,18 @@ use web::report::{Cell, Column, Rows, Table};
 
 use super::{Arguments, ReportError};
 
-/// Documents of one report: each is read whole, and a person reads no more.
+/// Limit per report: each document is decoded in full, and nobody reads a longer list.
 pub(super) const DOCUMENTS_MAX: usize = 20_000;
-/// Shifts of one report.
+/// Limit per report.
 pub(super) const SHIFTS_MAX: usize = 5_000;
-/// Uids of one question to the database.
+/// Limit per query.
 const UIDS_MAX: usize = 1_000;
 
 pub(super) fn text(text: impl Into<String>) -> Cell {
     Cell::Text(text.into())
 }
 
-/// A word of a closed list.
+/// A value that pages translate.
 pub(super) fn word(word: impl Into<String>) -> Cell {
     Cell::Word(word.into())
 }
@@ -47,7 +47,7 @@ pub(super) fn local_ms(at_ms: impl Into<Option<i64>>, offset_s: i64) -> Cell {
     }
 }
 
-/// The days and the store that were asked for; all tables of documents and sums name them alike.
+/// Filter by period and store. All document and total tables use these column names.
 pub(super) fn within(arguments: &Arguments) -> Condition {
     let (day, store) = (|| Expr::col("business_day"), Expr::col("store"));
     Condition::all()
@@ -64,7 +64,7 @@ fn read<T: DeserializeOwned>(what: impl FnOnce() -> String, body: &[u8]) -> Resu
     from_body(body).map_err(|error| ReportError::Unreadable { what: what(), reason: error.to_string() })
 }
 
-/// What is stored with a shift.
+/// Decode a body stored with a shift.
 pub(super) fn read_of<T: DeserializeOwned>(shift: &shift::Model, body: &[u8]) -> Result<T, ReportError> {
     read(|| format!("shift {} of {}/{}", shift.shift, shift.store, shift.till), body)
 }
@@ -78,7 +78,7 @@ pub(super) async fn receipts(
     let rows = ReceiptEntity::find()
         .filter(within(arguments))
         .filter(ReceiptColumn::Kind.eq(kind))
-        // In these words, because the index of such receipts is made with them.
+        // Must match the partial index's condition literally.
         .filter(Expr::cust("kind <> 'sale'"))
         .limit(DOCUMENTS_MAX as u64 + 1)
         .all(database)
@@ -93,7 +93,7 @@ pub(super) async fn receipts(
         .collect()
 }
 
-/// Where and when each receipt ended: what every report of receipts begins with.
+/// The leading columns of every receipt report.
 pub(super) fn of_receipts(found: Vec<(Model, Receipt)>) -> Rows<(Model, Receipt)> {
     Rows::new(found)
         .text("day", |(row, _)| row.business_day)
@@ -104,7 +104,7 @@ pub(super) fn of_receipts(found: Vec<(Model, Receipt)>) -> Rows<(Model, Receipt)
         .text("operator", |(_, receipt)| receipt.operator.0.clone())
 }
 
-/// The end of such a report: the total, and who allowed these acts and why.
+/// The trailing columns of a receipt report: the total, and who approved any of `rights` and why.
 pub(super) fn allowed(report: Rows<(Model, Receipt)>, rights: &[Right]) -> Table {
     let joined = |receipt: &Receipt, part: fn(&Approved) -> &str| {
         let of = receipt.approvals.iter().filter(|approved| rights.iter().any(|right| approved.right == right.name()));
@@ -120,7 +120,7 @@ pub(super) fn allowed(report: Rows<(Model, Receipt)>, rights: &[Right]) -> Table
         .table()
 }
 
-/// "S0012/3/1045" by uid, of those that are here.
+/// Receipt numbers such as "S0012/3/1045", for the uids that are stored here.
 pub(super) async fn numbers(
     database: &DatabaseConnection,
     uids: Vec<Uuid>,
@@ -152,7 +152,7 @@ pub(super) async fn shifts(
     Ok(rows)
 }
 
-/// The shift of each row: what every report of shifts begins with.
+/// The leading columns of every shift report.
 pub(super) fn of_shifts<T>(rows: Vec<T>, shift: fn(&T) -> &shift::Model) -> Rows<T> {
     Rows::new(rows)
         .text("day", |row| shift(row).business_day)

@@ -1,8 +1,8 @@
 //! Sales: by day, store, till, product, hour, tender or VAT rate, read from the sums and never from receipts.
 //!
-//! Columns, after the key that gives the report its shape: `receipts` (`lines` by product), `sales`, `returns`, `net`
-//! (sales less returns) and `vat` (contained in net). Amounts include VAT. By product there is no `receipts`, for one
-//! receipt has many products; by tender there is no `vat`, for a tender pays all rates of a receipt.
+//! Columns after the grouping key: `receipts` (`lines` by product), `sales`, `returns`, `net` (sales less returns) and
+//! `vat` (included in net). Amounts include VAT. Grouping by product has no `receipts`, because a receipt has many
+//! products. Grouping by tender has no `vat`, because a tender covers all rates of a receipt.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ const BY: [&str; 7] = ["day", "store", "till", "product", "hour", "tender", "vat
 pub const SALES: Report = Report { name: "sales", by: &BY, takes: &[], run };
 pub const STORE_SALES: Report = Report { name: "store_sales", by: &BY, takes: &[], run };
 
-/// One shape of the report: the table of sums that it is read from, and its key.
+/// One grouping of the report: its source table and key.
 struct Shape {
     by: &'static str,
     table: &'static str,
@@ -34,7 +34,7 @@ struct Shape {
 }
 
 impl Shape {
-    /// What is counted: the column of the result and of the table.
+    /// The name of the count column, in both the result and the table.
     fn counted(&self) -> &'static str {
         if self.table == "sales_item" { "lines" } else { "receipts" }
     }
@@ -95,14 +95,14 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
         }
         let mut rows = rows.iter().map(|row| sold(shape, row)).collect::<Result<Vec<_>, DbErr>>()?;
         if by != "vat" {
-            // By bytes: databases order letters by their own locales. Rates are in order as numbers already.
+            // Sort by bytes, because database collations differ. Rates are already in numeric order.
             rows.sort_by(|one, other| one.key.cmp(&other.key));
         }
         let key = |key: &str| match (by, key) {
             ("tender", _) | ("vat", "none") => Cell::Word(key.to_owned()),
             _ => Cell::Text(key.to_owned()),
         };
-        // The receipts of tenders and rates overlap: one may have two of them.
+        // Receipt counts by tender or rate cannot be summed: a receipt may have several of each.
         let summed = matches!(shape.table, "sales_hour" | "sales_item");
         let made = Rows::new(rows)
             .column(Column::text(shape.by), |sold| key(&sold.key))
@@ -113,7 +113,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             .summed()
             .money("net", |sold| sold.sales - sold.returns)
             .summed();
-        // "vat" is the key's name when the report is made by rate, so there the amount is called "vat_amount".
+        // When grouping by rate the key column is named "vat", so the amount needs another name.
         let vat = if by == "vat" { "vat_amount" } else { "vat" };
         Ok(if shape.has_vat() { made.money(vat, |sold| sold.vat).summed().table() } else { made.table() })
     })
@@ -125,7 +125,7 @@ fn sold(shape: &Shape, row: &QueryResult) -> Result<Sold, DbErr> {
     Ok(Sold { key: (shape.key_of)(row)?, counted: number(1)?, sales: number(2)?, returns: number(3)?, vat })
 }
 
-/// A row for each value of the first column, of the days and the store that were asked for.
+/// Select the requested period and store, grouped by the first column.
 fn grouped(table: &'static str, columns: impl IntoIterator<Item = Expr>, arguments: &Arguments) -> SelectStatement {
     let first = || Expr::cust("1");
     let mut select = Query::select();
@@ -133,7 +133,7 @@ fn grouped(table: &'static str, columns: impl IntoIterator<Item = Expr>, argumen
     select.order_by_expr(first(), Order::Asc).limit(ROWS_MAX as u64 + 1).take()
 }
 
-/// What the receipts of these days called each item, by code.
+/// Item names by code, as on the receipts of this period.
 pub async fn names(
     database: &DatabaseConnection,
     arguments: &Arguments,

@@ -1,4 +1,4 @@
-//! One row a shift: its receipts, its turnover, and its cash. An open shift shows what has arrived of it so far.
+//! One row per shift: receipts, turnover and cash. An open shift shows the receipts received so far.
 
 use futures_util::future::BoxFuture;
 use messages::v1::document::ShiftTotals;

@@ -16,7 +16,7 @@ use crate::{browse, sections};
 pub enum What {
     /// Set a section from a JSON file; see deploy/TILL-SETTINGS.md.
     Put {
-        /// roles, cash, sale, tax, quick_keys, bindings, receipt_text or loyalty.
+        /// roles, cash, sale, tax, quick_keys, bindings, receipt_text, loyalty or scales.
         section: String,
         file: PathBuf,
         /// Only for this store.

@@ -1,4 +1,4 @@
-//! The interface for machines: items, operators, barcode rules and till settings. Refusals are JSON `{"code", "text"}`.
+//! The REST API for items, operators, barcode rules and till settings. Errors are JSON: `{"code", "text"}`.
 
 pub mod operators;
 pub mod till_settings;
@@ -23,10 +23,10 @@ use crate::browse;
 use crate::invalid::english;
 use crate::requests::{ImportPhase, PublishError, Published, PutBarcodeRules, PutItems, RemoveItems};
 
-/// How long a machine waits for its import; a larger file goes on, and the machine asks for its state later.
+/// How long a request waits for its import. After that the import continues in the background.
 const IMPORT_WAITS: Duration = Duration::from_secs(60);
 
-/// The answer of the publisher, as JSON either way.
+/// The publisher's result or error as JSON.
 fn published(answer: Result<Result<Published, PublishError>, SendError>) -> Answer {
     answered(&english(), answer).map(|done| HttpResponse::Ok().json(done)).map_err(Refusal::as_json)
 }
@@ -48,7 +48,7 @@ pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>) -> A
     Ok(HttpResponse::Ok().json(item))
 }
 
-/// The code may be left out of the body, for the address has it.
+/// The body may omit the code, since it is in the URL.
 pub async fn put_item(page: Page<ChangeCatalogue, Catalogue>, code: Path<String>, body: Json<Value>) -> Answer {
     let refuse = |text: String| Refusal::bad_request(text).as_json();
     let mut body = body.into_inner();

@@ -93,7 +93,7 @@ pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>) -> A
     page.draw_sheet(&item.name, PATH, &Sheet { sections: vec![section], ..Sheet::default() })
 }
 
-/// Names and values of all that is known of an item. Its name is the page's title, its unit stands beside its price.
+/// Labels and values of an item's fields. The name is the page title, and the unit is shown with the price.
 fn facts(words: &Words, item: &Item) -> Vec<(String, String)> {
     let values = serde_json::to_value(item).unwrap_or_default();
     let price = [("price", words.money(item.price).into()), ("unit", words.word(word_of(&item.unit)).into())];
@@ -113,7 +113,7 @@ fn facts(words: &Words, item: &Item) -> Vec<(String, String)> {
     fields.chain([(words.say("fact-past-prices"), past_prices)]).collect()
 }
 
-/// What a field says. A text such as "fact-NAME-none" says it better than the kit's "none".
+/// A field's value as text. A specific text such as "fact-NAME-none" overrides the kit's "none".
 fn fact(words: &Words, name: &str, kind: Kind, value: &Value) -> String {
     let word = |word: &str| words.find(&format!("fact-{name}-{word}")).unwrap_or_else(|| words.say(word));
     match (kind, value) {

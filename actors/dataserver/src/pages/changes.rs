@@ -1,4 +1,4 @@
-//! How pages, machines and commands change what is published, and what they are told when it is refused.
+//! How pages, the REST API and commands reach the publisher, and how its errors are reported.
 
 use runtime::node::ChildRef;
 use runtime::reference::{ActorRef, SendError};
@@ -11,7 +11,7 @@ use crate::requests::{
     RemoveTillSettings,
 };
 
-/// The publisher, by what it is asked for.
+/// References to the publisher, one per request type.
 #[derive(Clone, Debug)]
 pub struct Changes {
     pub put_items: ActorRef<PutItems>,
@@ -39,7 +39,7 @@ impl Changes {
     }
 }
 
-/// The answer of the publisher, for the caller.
+/// Turn the publisher's errors into refusals.
 pub(super) fn answered<T>(words: &Words, answer: Result<Result<T, PublishError>, SendError>) -> Result<T, Refusal> {
     let busy = |error: SendError| Refusal::busy(words.with("catalogue-busy", [("why", error.to_string().into())]));
     answer.map_err(busy)?.map_err(|error| match error {

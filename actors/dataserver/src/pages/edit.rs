@@ -1,4 +1,4 @@
-//! What pages with one large form share: the form itself, and fields that find their texts by their names.
+//! Shared by the edit pages: the form template, and fields whose labels are looked up by name.
 
 use askama::Template;
 use web::forms::{Choice, Field, Kind, choice};
@@ -8,7 +8,7 @@ use web::texts::Words;
 
 use super::{Answer, Catalogue};
 
-/// Its fields stand below one another. What they say is saved, or given up after a question.
+/// A vertical form with a save button, and optionally a remove button that asks for confirmation.
 #[derive(Template)]
 #[template(path = "edit.html")]
 pub(super) struct Edit<'a> {
@@ -20,9 +20,9 @@ pub(super) struct Edit<'a> {
     /// As HTML.
     pub(super) fields: String,
     pub(super) may_change: bool,
-    /// The label of the button that removes it, and the question before that.
+    /// The remove button's label and confirmation text.
     pub(super) remove: Option<(String, String)>,
-    /// Label and address of the page that it belongs to.
+    /// Label and URL of the parent page.
     pub(super) back: (String, &'static str),
 }
 
@@ -32,7 +32,7 @@ impl Edit<'_> {
     }
 }
 
-/// The page, with the status of what was refused.
+/// Draw the page, with the refusal's HTTP status if there is one.
 pub(super) fn answer<R>(
     page: &Page<R, Catalogue>,
     title: &str,
@@ -56,7 +56,7 @@ pub(super) fn field(words: &Words, of: &str, name: &str, kind: Kind) -> Field {
     }
 }
 
-/// Words of a closed list, to choose from.
+/// Options with translated labels.
 pub(super) fn choices(words: &Words, values: impl IntoIterator<Item = &'static str>) -> Vec<Choice> {
     values.into_iter().map(|value| choice(value, words.word(value))).collect()
 }

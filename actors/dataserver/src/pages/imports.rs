@@ -1,4 +1,4 @@
-//! Importing a file of items: the upload, and how far it is, live.
+//! The import page: file upload and live progress.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -26,7 +26,7 @@ pub const PATH: &str = "/catalogue/import";
 pub const LIVE: &str = "/live/import";
 /// Largest file, in bytes: a million items of about 200 bytes.
 const FILE_BYTES_MAX: u64 = 256 * 1024 * 1024;
-/// Longest name of a file that is repeated in messages.
+/// File names are cut to this length in messages.
 const NAME_CHARS_MAX: usize = 80;
 const DEFAULT_NAME: &str = "items.csv";
 
@@ -37,7 +37,7 @@ pub struct Asked {
     skip_bad: bool,
 }
 
-/// An uploaded file, removed when this is dropped; an import that has it open does not notice.
+/// An uploaded file, deleted on drop. An import that has it open can still read it.
 struct Upload {
     path: PathBuf,
 }
@@ -72,7 +72,7 @@ async fn store(catalogue: &Catalogue, words: &Words, mut body: Payload) -> Resul
     Ok(upload)
 }
 
-/// Take the file and begin its import.
+/// Save the upload and start importing it.
 pub(super) async fn begin(catalogue: &Catalogue, words: &Words, asked: &Asked, body: Payload) -> Result<(), Refusal> {
     let upload = store(catalogue, words, body).await?;
     let name: String = asked.name.chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
@@ -81,7 +81,7 @@ pub(super) async fn begin(catalogue: &Catalogue, words: &Words, asked: &Asked, b
     answered(words, catalogue.change.import_items.ask(import).await)
 }
 
-/// The import when it has ended, or as it is after `patience`.
+/// Wait up to `patience` for the import to end, and return its state.
 pub(super) async fn ended(catalogue: &Catalogue, patience: Duration) -> ImportView {
     let mut imports = catalogue.imports.clone();
     tokio::time::timeout(patience, imports.wait_for(|view| !view.phase.is_running())).await.ok();
@@ -92,7 +92,7 @@ pub(super) async fn ended(catalogue: &Catalogue, patience: Duration) -> ImportVi
 #[template(path = "import.html")]
 struct Body<'a> {
     words: &'a Words,
-    /// Names of columns that a file must have, and of those that it may have.
+    /// The names of the required columns, and of the optional ones.
     columns: [String; 2],
     progress: String,
 }
@@ -100,11 +100,11 @@ struct Body<'a> {
 #[derive(Template)]
 #[template(path = "import_progress.html")]
 struct Progress {
-    /// The class of the sentence.
+    /// The CSS class of the sentence.
     tone: &'static str,
     sentence: String,
     addition: Option<String>,
-    /// While it runs.
+    /// Set while the import runs.
     percent: Option<u64>,
     bad: Vec<String>,
     more_bad: Option<String>,

@@ -1,4 +1,4 @@
-//! One item in a form: added, changed, removed by hand.
+//! The form for adding, editing and removing one item.
 
 use actix_web::web::{Form, Query};
 use domain::ids::ItemCode;
@@ -113,7 +113,7 @@ pub async fn page(page: Here, asked: Query<Asked>) -> Answer {
     draw(&page, is_new, &forms::fill(&fields(&page.words, is_new), &item), None)
 }
 
-/// Return the address that shows what was done.
+/// Returns the URL to redirect to.
 async fn change(page: &Here, filled: &Filled, is_new: bool) -> Result<String, Refusal> {
     let (words, code) = (&page.words, ItemCode(forms::text(filled, "code").to_owned()));
     if forms::text(filled, ACTION) == "remove" {

@@ -1,4 +1,4 @@
-//! People at the tills: who may sign on, by which card or PIN, and in which role.
+//! Pages of till operators, with their cards, PINs and roles.
 
 use actix_web::web::{Form, Query};
 use askama::Template;
@@ -74,7 +74,7 @@ fn fields(words: &Words, is_new: bool) -> Vec<Field> {
     vec![field("number", Kind::Text).fixed(!is_new), field("name", Kind::Text), field("role", Kind::Choice(roles))]
 }
 
-/// The fields, and what is typed unseen and never shown again: the PIN and the card.
+/// The ordinary fields, plus masked inputs for the PIN and the card, which are never sent back.
 #[derive(Template)]
 #[template(path = "till_person.html")]
 struct Person<'a> {

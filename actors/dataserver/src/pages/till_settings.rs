@@ -1,4 +1,4 @@
-//! How the tills behave: one page a section, for the chain or for one store.
+//! Till settings: one page per section, for the chain or for one store.
 
 pub mod sections;
 
@@ -25,7 +25,7 @@ use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
 use crate::sections::{SECTIONS, SectionKind, find};
 
 pub const PATH: &str = "/tills/settings";
-/// Most sections of single stores that the first page lists; a chain that has more of them has made another mistake.
+/// How many store overrides the index page lists. A sensibly configured chain has far fewer.
 const KEYS_SHOWN_MAX: usize = 2_000;
 
 pub async fn index(page: Page<ViewCatalogue, Catalogue>) -> Answer {
@@ -93,16 +93,16 @@ fn known(words: &Words, section: &str) -> Result<SectionKind, Refusal> {
     find(section).map_err(|error| Refusal::not_found(error.said(words) + "."))
 }
 
-/// Whose settings apply at a place.
+/// Where the effective settings come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Whose {
-    /// They were published for just this place.
+    /// Published for exactly the store, or the chain, that was asked for.
     Own,
     Chain,
     BuiltIn,
 }
 
-/// What applies at this place.
+/// The effective settings for a store or the chain.
 pub async fn in_force(
     reader: &DatabaseConnection,
     kind: SectionKind,
@@ -115,7 +115,7 @@ pub async fn in_force(
     Ok(chain.map_or_else(|| (kind.defaults(), Whose::BuiltIn), |chain| (chain, Whose::Chain)))
 }
 
-/// The page, with the form as it was filled in when that was refused.
+/// Draw the page. A refused form keeps what was typed.
 async fn draw<R>(
     page: &Page<R, Catalogue>,
     kind: SectionKind,

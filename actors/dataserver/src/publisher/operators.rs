@@ -1,4 +1,4 @@
-//! People at the tills: their PINs and cards become hashes here, and no two of them have one card.
+//! Publishes operators: hashes their PINs and cards, and keeps cards unique.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -66,7 +66,7 @@ impl CataloguePublisher {
     }
 }
 
-/// The operator with a hash in place of the PIN. The old hash stays while it fits the PIN, so that nothing changes.
+/// Replace the PIN and card by hashes. An unchanged PIN keeps its old hash, so the row is not published again.
 fn hashed(new: NewOperator, old: Option<Operator>) -> Result<Operator, PublishError> {
     let (old_hash, old_card) = old.map(|old| (old.pin_hash, old.card_hash)).unzip();
     let pin_hash = match (new.pin, old_hash) {

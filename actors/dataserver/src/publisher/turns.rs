@@ -1,4 +1,4 @@
-//! An import in turns: checked to its end, then published a turn at a time (DS-3).
+//! Imports in chunks ("turns"): the whole file is validated first, then published chunk by chunk (DS-3).
 
 use std::time::Duration;
 
@@ -11,11 +11,11 @@ use crate::import::ItemRows;
 use crate::invalid::Invalid;
 use crate::requests::{ImportItems, ImportPhase, ImportView, PublishError};
 
-/// Rows of one turn of an import: a few hundredths of a second of the database's writer.
+/// One turn holds the database's writer for some tens of milliseconds.
 const IMPORT_TURN_ROWS: usize = 2_000;
-/// Bad rows that are kept word for word; the rest are counted.
+/// How many bad rows are reported in detail; the rest are only counted.
 const BAD_ROWS_KEPT_MAX: usize = 100;
-/// An import whose actor has no room for the next turn tries again after this.
+/// Retry delay when the publisher's mailbox is full.
 const TURN_RETRY: Duration = Duration::from_millis(50);
 
 /// A file that is being imported.

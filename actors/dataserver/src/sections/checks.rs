@@ -1,4 +1,4 @@
-//! What each section may say. Limits are generous: they keep out mistakes, not opinions.
+//! Validation of each section. Limits are generous: they catch mistakes and do not set policy.
 
 use domain::item::{Mistake, check_amount, check_code, check_count, check_range, is_plain};
 use domain::limits::AMOUNT_MAX;
@@ -17,9 +17,7 @@ const QUICK_KEYS_MAX: usize = 100;
 /// Longest label that fits a key, in characters.
 const LABEL_CHARS_MAX: usize = 40;
 const BINDINGS_MAX: usize = 200;
-/// Longest key or word, in characters.
 const KEY_CHARS_MAX: usize = 40;
-/// Longest name of an action, in characters.
 const ACTION_CHARS_MAX: usize = 64;
 /// From the narrowest paper in use (57 mm) to the widest (80 mm in small letters).
 const COLUMNS: std::ops::RangeInclusive<u32> = 24..=80;
@@ -30,9 +28,9 @@ const LANGUAGES: [&str; 3] = ["en", "ru", "uk"];
 const HOURS_MAX: u32 = 8_760;
 /// Ten years: longer than any guarantee on goods of a shop.
 const DAYS_MAX: u32 = 3_650;
-/// All of it, in hundredths of a per cent.
+/// 100 %.
 const HUNDREDTHS_MAX: u32 = 10_000;
-/// All programmes together, in bytes: half of the largest body, and thousands of named goods.
+/// For all programmes together: half the limit on a body, and enough to name thousands of items.
 const LOYALTY_BYTES_MAX: usize = 500_000;
 
 pub(super) trait Check {
@@ -107,7 +105,7 @@ impl Check for ReceiptText {
         require!(!template.trim().is_empty(), "template", "bad-template-empty");
         let bytes = template.len();
         require!(bytes <= TEMPLATE_BYTES_MAX, "template", "bad-bytes", given = bytes, max = TEMPLATE_BYTES_MAX);
-        // A printer obeys control characters: none of them comes from a form.
+        // A printer would execute control characters as commands.
         let has_control = template.chars().any(|c| c.is_control() && !matches!(c, '\n' | '\r' | '\t'));
         require!(!has_control, "template", "bad-template-control");
         Ok(())

@@ -1,4 +1,4 @@
-//! What the section of label scales may say.
+//! Validation of the label scales section.
 
 use std::collections::BTreeSet;
 
@@ -8,11 +8,10 @@ use messages::v1::scales::{ScaleDepartment, Scales};
 
 use super::checks::Check;
 
-/// Departments of one shop; no shop has more counters.
+/// No shop has more counters.
 const DEPARTMENTS_MAX: usize = 100;
-/// Longest name of a department, in characters.
 const NAME_CHARS_MAX: usize = 40;
-/// Groups, items, numbers of one department, each: as many articles as the largest scale keeps.
+/// Limit on each of a department's lists: the capacity of the largest scale.
 const ROWS_MAX: usize = 20_000;
 /// Keys of the largest scale.
 const KEYS_MAX: usize = 1_000;

@@ -1,8 +1,8 @@
-//! Labels that a shop prints for itself: scales, coupons and cards, read by rules that are data.
+//! In-store barcodes (scale labels, coupons and cards), parsed by configurable rules.
 //!
 //! Invariants:
 //! - The rule with the longest prefix is tried first; a label matches at most one rule.
-//! - Where the length is that of a trade item number, the last digit is its check digit and is always verified.
+//! - If the label has the length of a GTIN, its last digit is a check digit and is always verified.
 
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +27,7 @@ pub enum LabelKind {
     Card,
 }
 
-/// What stands where in a label. Made by [`InStoreRule::new`], so it is always consistent.
+/// The layout of a label. [`InStoreRule::new`] validates it, so it is always consistent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InStoreRule {
     prefix: String,
@@ -38,7 +38,7 @@ pub struct InStoreRule {
     kind: LabelKind,
 }
 
-/// Characters of a label: the first, from 0, and how many.
+/// A zero-based range of characters in a label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Field {
     from: usize,
@@ -80,8 +80,8 @@ fn end_word(checked: bool) -> &'static str {
 }
 
 impl InStoreRule {
-    /// `item` and `value` are the first character, from 0, and the count of characters. Pieces may have a value of no
-    /// digits: such a label stands for one piece.
+    /// `item` and `value` are a zero-based offset and a length. For pieces the value may have length 0: such a label
+    /// means one piece.
     pub fn new(
         prefix: &str,
         length: usize,
@@ -175,7 +175,7 @@ impl InStoreRule {
     }
 }
 
-/// What a label says. `item` is the number as printed, with its leading zeros.
+/// A parsed label. `item` is the number as printed, with its leading zeros.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Label {
     Weight { item: String, quantity: Quantity },
@@ -201,9 +201,9 @@ impl InStoreRules {
         InStoreRules { rules }
     }
 
-    /// What the label says, or the check digit that it should have had; `None` if no rule matches.
+    /// The parsed label, or the expected check digit if it is wrong; `None` if no rule matches.
     pub fn read(&self, text: &str) -> Option<Result<Label, WrongCheckDigit>> {
-        // A scanner may send the 13 digits of a label that begins with 0 as 12.
+        // A scanner may drop the leading 0 of a 13-digit label.
         let padded = (text.len() == 12).then(|| format!("0{text}"));
         [Some(text), padded.as_deref()].into_iter().flatten().find_map(|label| {
             let rule = self.rules.iter().find(|rule| rule.fits(label))?;

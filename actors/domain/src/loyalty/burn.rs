@@ -103,7 +103,7 @@ pub fn spread_burn(rule: &BurnRule, lines: &[Line], amount: Money) -> Result<Vec
         max if max.is_zero() => Err(BurnRefusal::Nothing),
         max if amount > max => Err(BurnRefusal::TooMuch { max }),
         _ => {
-            // The weights are what lines can bear and add up to at least the amount, so no part exceeds its weight.
+            // Each weight is the line's capacity, and their sum covers the amount, so no share exceeds its line's.
             let rooms: Vec<Money> = lines.iter().map(|line| rule.room(line)).collect();
             Ok(allocation::spread(amount, &rooms))
         }

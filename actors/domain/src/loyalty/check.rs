@@ -1,4 +1,4 @@
-//! Checks of a programme. Limits are generous: they keep out mistakes, not opinions.
+//! Validation of programmes. Limits are generous: they catch mistakes and do not set policy.
 
 use chrono::NaiveDate;
 
@@ -9,21 +9,20 @@ use crate::item::{Mistake, check_amount, check_count, check_range, is_plain};
 use crate::money::{MONEY_SCALE, Money};
 use crate::{mistake, require};
 
-/// Most versions of programmes, current and future; anything beyond that is leftovers.
+/// Versions of all programmes, current and future. A longer list must contain obsolete ones.
 const PROGRAMMES_MAX: usize = 50;
 /// Most rules, campaigns or tiers of one programme: all of them are evaluated for every receipt.
 const RULES_MAX: usize = 200;
-/// Longest name, in characters.
 const NAME_CHARS_MAX: usize = 100;
 /// Most items and groups that one rule names; more should be a group of their own.
 const GOODS_MAX: usize = 1_000;
-/// A hundredfold: anything higher was meant to be points.
+/// 100 times. A higher value was probably meant as a number of points.
 const MULTIPLIER_HUNDREDTHS_MAX: u32 = 10_000;
 /// Ten years.
 const DAYS_MAX: u32 = 3_650;
 /// Ten years.
 const MONTHS_MAX: u32 = 120;
-/// Half a year on each side would be always.
+/// On each side of the birthday. Twice this would cover the whole year.
 const BIRTHDAY_DAYS_MAX: u32 = 90;
 
 /// All versions of all programmes together.

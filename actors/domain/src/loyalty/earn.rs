@@ -35,7 +35,7 @@ pub struct EarnRule {
     /// Days before its campaign gives to the same customer again; zero: it gives on every receipt.
     #[serde(default)]
     pub again_after_days: u32,
-    /// Its own, instead of the programme's.
+    /// Overrides the programme's value.
     #[serde(default)]
     pub activation_days: Option<u32>,
     #[serde(default)]
@@ -96,7 +96,7 @@ pub enum Stacking {
     /// In addition to all others.
     #[default]
     Added,
-    /// Only the one that gives most of all such rules.
+    /// Of all exclusive rules, only the one that gives the most points applies.
     Exclusive,
 }
 

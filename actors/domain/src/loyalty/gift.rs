@@ -10,9 +10,9 @@ use crate::money::Money;
 /// Most cards of a chain: more would need a longer number.
 pub const CARDS_MAX: u64 = 10_000_000;
 const _: () = assert!((CARDS_MAX as u128) << 40 <= 1 << 64, "GIFT-1");
-/// As for bank cards, so that a chain can tell its own cards from others.
+/// As long as a bank card's issuer prefix. It lets a chain tell its own cards from others.
 pub const PREFIX_DIGITS_MAX: usize = 8;
-/// Any 64 random bits in decimal digits.
+/// Enough decimal digits for 64 random bits.
 const RANDOM_DIGITS: usize = 20;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,7 +61,7 @@ pub fn number_is_well_formed(prefix: &str, number: &str) -> bool {
     digits && random.is_some_and(|random| gift_number(prefix, random) == number)
 }
 
-/// The Luhn check digit of `payload`: every second digit from the right is doubled, and all add up to a full ten.
+/// The Luhn check digit: with every second digit from the right doubled, the digits sum to a multiple of ten.
 fn luhn(payload: &str) -> u32 {
     let digits = payload.bytes().rev().map(|byte| u32::from(byte.wrapping_sub(b'0')));
     let weighed = digits.enumerate().map(|(place, digit)| match digit * 2 {

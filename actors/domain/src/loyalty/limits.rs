@@ -1,4 +1,4 @@
-//! What one cashier may give on a business day without a supervisor: points are stolen at the till.
+//! Daily limits on what a cashier may credit without a supervisor. They guard against points fraud at the till.
 
 use serde::{Deserialize, Serialize};
 
@@ -53,7 +53,7 @@ pub enum LimitReached {
     Operations { operations: u32 },
 }
 
-/// What the cashier gives with a receipt that settles accounts like this.
+/// The operations of a receipt that count towards the cashier's limits.
 pub fn given_by(receipt: &Receipt, settles: &[Movement]) -> Vec<CashierOperation> {
     let put_back = |movement: &&Movement| movement.kind == MovementKind::PutBack && movement.wallet == Wallet::Points;
     let put_back = settles.iter().filter(put_back).map(|movement| CashierOperation::PutBack(movement.amount));
@@ -71,7 +71,7 @@ impl SoFar {
     }
 }
 
-/// What the cashier gave including this operation, or the limit that it exceeds.
+/// The cashier's totals including this operation, or the limit that it exceeds.
 pub fn within(limits: &CashierLimits, so_far: &SoFar, operation: CashierOperation) -> Result<SoFar, LimitReached> {
     if limits.operations_day_max.is_some_and(|most| so_far.operations >= most) {
         return Err(LimitReached::Operations { operations: so_far.operations });
@@ -82,7 +82,7 @@ pub fn within(limits: &CashierLimits, so_far: &SoFar, operation: CashierOperatio
         CashierOperation::PutBack(amount) => (&mut after.put_back, amount, limits.put_back_day_max),
         CashierOperation::GiftLoad(amount) => (&mut after.gift_load, amount, limits.gift_load_day_max),
     };
-    // What is taken does not make room for what is given.
+    // A negative amount does not free up any of the limit.
     let amount = amount.max(Money::ZERO);
     if let Some(left) = most.map(|most| (most - *sum).max(Money::ZERO)).filter(|left| amount > *left) {
         return Err(match operation {

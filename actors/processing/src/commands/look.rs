@@ -1,4 +1,4 @@
-//! Lists of customer accounts on a terminal: the tables of the pages.
+//! Prints the same account tables as the pages show.
 
 use std::io::Write as _;
 

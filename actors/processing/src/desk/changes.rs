@@ -1,4 +1,4 @@
-//! Changes of a customer: opening, cards, wallets, and what takes two people.
+//! Changes to a customer: registration, cards, wallets, and requests that need a second person.
 
 use domain::ids::OperatorNumber;
 use domain::ledger::{AccountId, OperationId};
@@ -9,10 +9,8 @@ use crate::machine::customer::{Card, CardState, Customer, Held};
 use crate::machine::root::{Asked, AskedFor, DeskError, Done, PeopleError, RequestState, Root};
 use crate::machine::{Now, ROOT};
 
-/// Longest name of a customer, in bytes.
 pub const NAME_BYTES_MAX: usize = 200;
 
-/// Why something was not done.
 #[derive(Debug, thiserror::Error)]
 pub enum ChangeError {
     #[error(transparent)]
@@ -41,7 +39,6 @@ pub enum ChangeError {
     Unknown,
 }
 
-/// What a new customer starts with.
 #[derive(Clone, Debug, Default)]
 pub struct NewCustomer {
     pub name: String,
@@ -71,7 +68,7 @@ pub fn name_of(text: &str) -> Result<String, ChangeError> {
     if fits { Ok(name.to_owned()) } else { Err(ChangeError::Name) }
 }
 
-/// A number that the customer has already is not added again.
+/// Refused if the customer already has this number.
 pub fn add_card(root: &mut Root, owner: u64, card: Card) -> Result<(), PeopleError> {
     if root.whose(&card.number).is_some_and(|known| known.owner == owner) {
         return Err(PeopleError::NumberTaken(card.number, owner));
@@ -102,7 +99,7 @@ pub fn set_wallet(root: &mut Root, owner: u64, wanted: Held) -> Result<(), Chang
     Ok(())
 }
 
-/// Not zero.
+/// Parse the amount of a correction, which may be negative but not zero.
 pub fn adjusted(text: &str) -> Result<i64, BadAmount> {
     match signed_amount(text.trim())? {
         0 => Err(BadAmount::NotPositive),
@@ -115,7 +112,7 @@ pub fn account_of(root: &Root, owner: u64, wallet: Wallet, asset: u32) -> Result
     wallet_of(customer, wallet, Some(asset)).ok_or(ChangeError::NoWallet)
 }
 
-/// Ask the desk on behalf of a person.
+/// Submit a request to the root on behalf of a user.
 pub fn asked(
     root: &mut Root,
     operation: OperationId,
@@ -131,8 +128,8 @@ pub fn asked(
     root.ask(&asked, now)
 }
 
-/// The second person's decision. A correction that takes more than is free would be refused for ever, so what stores
-/// hold of it is recalled first.
+/// The second person's decision. A correction that exceeds the free balance would be refused permanently, so the rights
+/// that stores hold are recalled first.
 pub fn judge(
     root: &mut Root,
     operation: OperationId,

@@ -14,11 +14,10 @@ use crate::machine::Now;
 use crate::machine::customer::{Customer, Held};
 use crate::machine::root::{AskedFor, DeskError, PeopleError, Root};
 
-/// Cards of one batch.
+/// Limit per batch.
 pub const CARDS_MAX: usize = 10_000;
 /// Cards issued in one turn of the writer: a few milliseconds.
 pub const CARDS_AT_ONCE: usize = 250;
-/// Longest label, in bytes.
 pub const LABEL_BYTES_MAX: usize = 60;
 /// Longest validity, in days: ten years.
 pub const VALID_DAYS_MAX: i32 = 3_660;
@@ -59,7 +58,7 @@ pub enum GiftError {
 }
 
 impl Batch {
-    /// Read a batch as a form or a command has it.
+    /// Parse a batch from form fields or command arguments.
     pub fn read(label: &str, prefix: &str, count: &str, value: &str, valid_days: &str) -> Result<Batch, GiftError> {
         let (label, prefix, value, valid_days) = (label.trim(), prefix.trim(), value.trim(), valid_days.trim());
         if label.is_empty() || label.len() > LABEL_BYTES_MAX || label.chars().any(char::is_control) {
@@ -128,7 +127,7 @@ pub fn issue(
     Ok(numbers)
 }
 
-/// Numbers that nobody can predict.
+/// Cryptographically random numbers.
 pub fn random(count: usize) -> Vec<u64> {
     let mut random = rand::rng();
     (0..count).map(|_| random.random()).collect()

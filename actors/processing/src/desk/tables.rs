@@ -28,7 +28,7 @@ impl Names {
     }
 }
 
-/// A text with a number that serves as a name, so its digits are not grouped.
+/// A text whose number is an identifier, so its digits are not grouped.
 pub(crate) fn numbered(words: &Words, key: &str, number: impl ToString) -> String {
     words.with(key, [("number", number.to_string().into())])
 }
@@ -74,7 +74,7 @@ pub fn sums(words: &Words, sums: &BTreeMap<(u32, AccountKind), Sum>) -> Table {
         .table()
 }
 
-/// `whole`: also show numbers that are as good as money in full.
+/// `whole`: do not mask gift card numbers.
 pub fn cards(words: &Words, customer: &Customer, whole: bool) -> Table {
     let is_whole = whole || !is_bearers(customer);
     Rows::new(&customer.cards)
@@ -143,7 +143,7 @@ pub fn exposure(words: &Words, wallets: &[WalletNow], names: &Names) -> Table {
         .table()
 }
 
-/// Whose account it is, in a word.
+/// A short description of an account.
 pub fn account_text(words: &Words, id: AccountId, names: &Names) -> String {
     let Some(kind) = id.kind() else { return id.to_string() };
     let what = match kind {

@@ -1,4 +1,4 @@
-//! How pages, commands and the interface write and read the words and amounts of customer accounts.
+//! Parsing and formatting of account names, amounts and dates for pages, commands and the REST API.
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, TimeZone};
 use domain::ledger::transfer::Day;
@@ -27,7 +27,7 @@ pub fn wallet_named(word: &str) -> Option<Wallet> {
     WALLETS.into_iter().find(|wallet| word_of(wallet) == word)
 }
 
-/// A value of one of the ledger's closed lists, by its name for programs, spelled as in the keys of texts: "top-up".
+/// The serde name of a ledger enum variant, spelled as in Fluent keys: "top-up".
 pub(crate) fn listed(value: impl Serialize) -> String {
     let name = serde_json::to_string(&value).unwrap_or_default();
     name.trim_matches('"').replace('_', "-")
@@ -53,7 +53,7 @@ pub enum BadAmount {
     NotPositive,
 }
 
-/// Digits with at most two decimals; below zero too.
+/// Parse an amount with at most two decimals. It may be negative.
 pub fn signed_amount(text: &str) -> Result<i64, BadAmount> {
     let digits = text.strip_prefix('-').unwrap_or(text);
     let (whole, parts) = digits.split_once('.').unwrap_or((digits, "00"));
@@ -65,17 +65,17 @@ pub fn signed_amount(text: &str) -> Result<i64, BadAmount> {
     if amount.abs() > AMOUNT_MAX { Err(BadAmount::Bad) } else { Ok(amount.minor()) }
 }
 
-/// Above zero.
+/// Parse a positive amount.
 pub fn amount(text: &str) -> Result<i64, BadAmount> {
     signed_amount(text).and_then(|amount| if amount > 0 { Ok(amount) } else { Err(BadAmount::NotPositive) })
 }
 
-/// In major units, for machines.
+/// A plain decimal in major units, for the API and commands.
 pub fn decimal(minor: i64) -> String {
     Money::from_minor(minor).to_string()
 }
 
-/// An amount within a text of a table. The English one is also in files, where digits are not grouped.
+/// An amount inside a text cell. English is also used in exports, so its digits are not grouped.
 pub fn amount_text(words: &Words, minor: i64) -> String {
     match words.language() {
         Language::En => decimal(minor),
@@ -92,7 +92,7 @@ pub fn operation_of(text: &str) -> Option<OperationId> {
     (number != 0 && number & 0xF == 0).then_some(OperationId(number))
 }
 
-/// For one request of a person: a page that is sent twice carries the same id.
+/// The id for one user request. Forms carry it, so submitting twice repeats the same operation.
 pub fn new_operation() -> OperationId {
     OperationId::from_uuid(uuid::Uuid::now_v7().as_u128())
 }
@@ -105,8 +105,7 @@ pub fn day_text(words: &Words, day: Day) -> String {
     date_of(day).map_or_else(|| words.say("never"), |date| words.day(date))
 }
 
-/// A time as a form or a program writes it: with an offset, or else in the local one. A date alone means the end of
-/// that day.
+/// Parse a time from a form or the API. Without an offset it is local time. A date alone means the end of that day.
 pub fn moment(text: &str, offset: FixedOffset) -> Option<(i64, Day)> {
     if let Ok(at) = DateTime::parse_from_rfc3339(text) {
         return Some((at.timestamp_millis(), day_of(at.with_timezone(&offset).date_naive())));
@@ -135,12 +134,12 @@ pub fn wallet_of(customer: &Customer, wallet: Wallet, asset: Option<u32>) -> Opt
     found.next().is_none().then(|| customer.account(held.wallet, held.asset))
 }
 
-/// A wallet as addresses and forms have it: "points.1".
+/// A wallet's key in URLs and forms: "points.1".
 pub fn wallet_key(wallet: Wallet, asset: u32) -> String {
     format!("{}.{asset}", wallet_word(wallet))
 }
 
-/// The same for people.
+/// A wallet's display name.
 pub fn wallet_text(words: &Words, wallet: Wallet, asset: u32) -> String {
     let kind = words.word(wallet_word(wallet));
     words.with("wallet-numbered", [("kind", kind.into()), ("asset", asset.to_string().into())])
@@ -151,7 +150,7 @@ pub fn wallet_of_key(key: &str) -> Option<(Wallet, u32)> {
     Some((wallet_named(word)?, asset.parse().ok()?))
 }
 
-/// An error of the rules as a sentence.
+/// Capitalise an error message and add a full stop.
 pub fn sentence(error: impl std::fmt::Display) -> String {
     let text = error.to_string();
     let mut letters = text.chars();
@@ -159,7 +158,7 @@ pub fn sentence(error: impl std::fmt::Display) -> String {
     format!("{first}{}.", letters.as_str())
 }
 
-/// Only the end of a number that is as good as money is shown.
+/// Show only the last four characters: a gift card's number is enough to spend it.
 pub fn masked(number: &str) -> String {
     let count = number.chars().count();
     let end: String = number.chars().skip(count.saturating_sub(4)).collect();

@@ -17,7 +17,7 @@ pub type Opening = dyn Fn() -> BoxFuture<'static, Result<Arc<dyn Store>, StoreEr
 pub enum Book {
     /// No other process opens it.
     Own(Arc<Opening>),
-    /// Kept by the process whose turn it is.
+    /// Owned by whichever process holds the lease.
     InTurn(Queue),
 }
 
@@ -25,10 +25,10 @@ pub enum Book {
 pub struct Making<M> {
     pub book: Book,
     pub machine: Arc<dyn Fn() -> M + Send + Sync>,
-    /// The book was restored from a backup: the machine is told before the first question.
+    /// Called before the first request if the book was restored from a backup.
     pub restored: Arc<dyn Fn(&mut M) + Send + Sync>,
     pub seen: Option<Seen>,
-    /// How many transfers leave memory together, once they are on disk.
+    /// Transfers per index run. They leave memory together once the run is on disk.
     pub run_ids: usize,
 }
 
@@ -56,7 +56,7 @@ impl<M> Making<M> {
         Making { seen, ..Making::new(Book::Own(opening), machine, restored) }
     }
 
-    /// A book that several processes could keep: each waits for its turn, and then loads it.
+    /// A book shared by several processes: each waits for the lease and then loads it.
     pub fn in_turn(
         queue: Queue,
         machine: impl Fn() -> M + Send + Sync + 'static,

@@ -1,4 +1,4 @@
-//! How a process comes to keep a book: at once if the book is its own, otherwise when its turn comes.
+//! Opens a book: at once if only this process uses it, otherwise after acquiring the lease.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::machine::Machine;
 use crate::store::{Store, StoreError};
 use crate::turn::{Queue, Turn};
 
-/// Loads the book and opens the door.
+/// Loads the book and connects the [`Door`] to it.
 pub(super) struct Opener<M> {
     pub(super) making: Making<M>,
     pub(super) door: Door<M>,
@@ -35,7 +35,7 @@ impl<M: Machine + Send + 'static> Opener<M> {
     }
 
     /// # Panics
-    /// When the turn has passed or the book cannot be read. The supervisor queues again.
+    /// If the lease is lost or the book cannot be read. After the restart the process waits for the lease again.
     pub(super) async fn in_turn(self: Arc<Self>, queue: Queue) {
         let turn = Arc::new(queue.wait().await);
         self.turn.store(Some(turn.clone()));

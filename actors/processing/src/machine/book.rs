@@ -1,4 +1,4 @@
-//! A machine's memory with a list of what changed: the ledger, and rows for the rest.
+//! A machine's ledger and its uncommitted changes: postings, and key-value rows for all other state.
 
 use std::collections::BTreeMap;
 
@@ -11,16 +11,16 @@ use serde::de::DeserializeOwned;
 use super::Now;
 use crate::store::{Row, StoreError};
 
-/// Spaces of rows. Kept in books for ever: never reused.
+/// Key spaces of rows. The numbers are stored in books: never reuse one.
 pub mod space {
     pub const META: u16 = 1;
     /// By owner: a customer with its cards and wallets.
     pub const CUSTOMER: u16 = 2;
-    /// By peer and number: what the store wrote.
+    /// By peer and sequence number: the store's log (the up-log).
     pub const UP: u16 = 3;
-    /// By peer and number: what the root wrote for the store.
+    /// By peer and sequence number: the root's log for the store (the down-log).
     pub const DOWN: u16 = 4;
-    /// By peer: how far its logs are.
+    /// By peer: its log positions.
     pub const PEER: u16 = 5;
     /// By till of this store: what it reported.
     pub const TILL: u16 = 6;
@@ -30,23 +30,23 @@ pub mod space {
     pub const WAITING: u16 = 8;
     /// By owner and store: the store was told of the customer.
     pub const KNOWS: u16 = 9;
-    /// By number: what people must look at.
+    /// By number: alerts that need attention.
     pub const ALERT: u16 = 10;
-    /// By number: what one person asked for and another must allow; later, what both did.
+    /// By number: requests that need a second person, with their outcome.
     pub const REQUEST: u16 = 11;
     /// By number: what a merge moved.
     pub const MERGE: u16 = 12;
-    /// By account: what the root last said of it.
+    /// By account: the balance that the root last reported.
     pub const TOLD: u16 = 14;
-    /// By asset and campaign: the most that it may give.
+    /// By asset and campaign: its budget.
     pub const BUDGET: u16 = 15;
     /// By name of a store: its number.
     pub const STORE: u16 = 16;
-    /// By till of this store: the last of its receipts that was looked at.
+    /// By till of this store: the last receipt processed.
     pub const FED: u16 = 17;
-    /// By wallet: what came onto it from other customers, and which stores were told.
+    /// By wallet: transfers from other customers, and which stores were sent a copy.
     pub const ARRIVAL: u16 = 18;
-    /// By account of points: what campaigns gave lately.
+    /// By points account: recent awards of campaigns.
     pub const GIVEN: u16 = 19;
     /// By programme: which of its rules have a limit.
     pub const LIMITED: u16 = 20;
@@ -83,23 +83,23 @@ impl Book {
         codes.first().copied().expect("one transfer has one answer")
     }
 
-    /// Make sure that an account exists, with this limit. Not written down: it follows from the rows.
+    /// Ensure that an account exists with this limit. This is not persisted: it is rebuilt from the rows.
     pub fn open(&mut self, id: AccountId, limit: i64) {
         self.ledger.open(id, limit);
     }
 
-    /// The accounts for which `wanted` says so.
+    /// The accounts that match `wanted`.
     pub(crate) fn accounts(&self, wanted: impl Fn(&Account) -> bool) -> Vec<AccountId> {
         let all = self.ledger.accounts().map(|(_, account)| account);
         all.filter(|account| wanted(account)).map(|account| account.id).collect()
     }
 
-    /// The last posting of this commit: what [`Book::post_one`] just settled on.
+    /// The last uncommitted posting, as [`Book::post_one`] just resolved it.
     pub fn last_posting(&self) -> Option<&Posting> {
         self.postings.last()
     }
 
-    /// Free a hold whose time has passed.
+    /// Release a hold that has timed out.
     pub fn expire(&mut self, hold: domain::ledger::TransferId, now: Now) {
         self.ledger.expire(hold, now.moment, &mut self.postings);
     }
@@ -112,34 +112,34 @@ impl Book {
         self.rows.insert((space, key.to_vec()), None);
     }
 
-    /// Postings that have to be written.
+    /// The number of uncommitted postings.
     pub fn written(&self) -> usize {
         self.postings.len()
     }
 
-    /// Nothing has to be written.
+    /// Whether there are no uncommitted changes.
     pub fn is_clean(&self) -> bool {
         self.postings.is_empty() && self.rows.is_empty()
     }
 
-    /// Take what has to be written since the last call, in a fixed order.
+    /// Take the uncommitted changes, in a deterministic order.
     pub fn take(&mut self) -> Changes {
         let rows = std::mem::take(&mut self.rows);
         let rows = rows.into_iter().map(|((space, key), value)| Row { space, key, value }).collect();
-        // The next batch may be as large, and a growing list would be copied over and over.
+        // Preallocate, since the next batch is likely to be as large.
         let postings = Vec::with_capacity(self.postings.len());
         Changes { postings: std::mem::replace(&mut self.postings, postings), rows }
     }
 }
 
-/// A row as it was written.
+/// Decode a row's value.
 pub fn read<T: DeserializeOwned>(row: &Row) -> Result<T, StoreError> {
     let bad = |what: String| StoreError::damaged(format!("a row of space {} {what}", row.space));
     let value = row.value.as_deref().ok_or_else(|| bad("has no value".to_owned()))?;
     from_body(value).map_err(|error| bad(format!("cannot be read: {error}")))
 }
 
-/// The account that a row is about. None: its key is not an account.
+/// The row's key as an account id, if it is one.
 pub(crate) fn account_of(row: &Row) -> Option<AccountId> {
     row.key.as_slice().try_into().ok().map(|key| AccountId(u128::from_be_bytes(key)))
 }
@@ -150,7 +150,7 @@ pub(crate) fn number_of(row: &Row) -> Result<u64, StoreError> {
     Ok(u64::from_be_bytes(*bytes))
 }
 
-/// `peer` and a number, most significant byte first, so that rows are in order.
+/// `peer` and `seq` in big-endian, so that keys sort in log order.
 pub fn log_key(peer: u32, seq: u64) -> [u8; 12] {
     let mut key = [0; 12];
     key[..4].copy_from_slice(&peer.to_be_bytes());

@@ -1,4 +1,4 @@
-//! Who a customer is: cards and phones, wallets with their limits, what is blocked, and where a merged one went.
+//! Customer records: cards and phones, wallets and their limits, blocks and merges.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,13 +27,13 @@ pub struct Customer {
     pub blocked: bool,
     #[serde(default)]
     pub closed: bool,
-    /// Merged into this one.
+    /// The customer that this one was merged into.
     #[serde(default)]
     pub forward: Option<u64>,
     /// Opened by an offline store; the root has not seen it yet.
     #[serde(default)]
     pub provisional: bool,
-    /// The store that keeps second copies of what the root does.
+    /// The store that keeps backup copies of the root's own transfers for this customer.
     #[serde(default)]
     pub home: NodeId,
     #[serde(default)]
@@ -57,7 +57,7 @@ pub struct Card {
     /// Most that this card may spend per day, in minor units.
     #[serde(default)]
     pub day_max: Option<i64>,
-    /// Its PIN, as `subordinate::limits::pin_of` keeps it.
+    /// The PIN's hash; see `subordinate::limits::pin_of`.
     #[serde(default)]
     pub pin: Option<String>,
 }
@@ -91,7 +91,7 @@ impl Customer {
         AccountId::wallet(kind_of(wallet), asset, self.owner)
     }
 
-    /// Not a known person: a card that was sold.
+    /// Whether this is an anonymous gift card rather than a person.
     pub fn is_gift_card(&self) -> bool {
         !self.wallets.is_empty() && self.wallets.iter().all(|held| held.wallet == Wallet::Gift)
     }
@@ -101,16 +101,16 @@ impl Customer {
     }
 }
 
-/// All customers, and whose a number is.
+/// All customers, indexed by owner and by card or phone.
 #[derive(Debug, Default)]
 pub(crate) struct People {
     pub(crate) by_owner: BTreeMap<u64, Customer>,
     pub(crate) by_number: BTreeMap<String, u64>,
-    /// Who was merged into whom, by the latter.
+    /// For each customer, those merged into it.
     pub(crate) merged: BTreeMap<u64, BTreeSet<u64>>,
 }
 
-/// A merged customer may have been merged again; a circle is not followed.
+/// Merges can be chained; this limit guards against a cycle.
 const MERGES_FOLLOWED_MAX: usize = 8;
 
 impl People {
@@ -118,8 +118,8 @@ impl People {
         self.by_owner.get(&owner)
     }
 
-    /// A card belongs to a customer numbered by the root rather than to one numbered by a store, in whatever order they
-    /// come.
+    /// Add or update a customer. If a card is also on a provisional customer created by a store, the root's customer
+    /// gets it, whichever arrives first.
     pub(crate) fn know(&mut self, customer: Customer) {
         if let Some(before) = self.by_owner.get(&customer.owner) {
             if let Some(merged) = before.forward.and_then(|into| self.merged.get_mut(&into)) {
@@ -145,7 +145,7 @@ impl People {
         self.by_owner.insert(customer.owner, customer);
     }
 
-    /// Whom a customer was merged into, or the customer.
+    /// Follow merges to the surviving customer.
     pub(crate) fn resolve(&self, owner: u64) -> u64 {
         let mut owner = owner;
         for _ in 0..MERGES_FOLLOWED_MAX {
@@ -157,13 +157,12 @@ impl People {
         owner
     }
 
-    /// Whose number it is, following merges.
+    /// The owner of a card or phone, following merges.
     pub(crate) fn whose(&self, number: &str) -> Option<&Customer> {
         self.get(self.resolve(*self.by_number.get(number)?))
     }
 }
 
-/// The account of a wallet.
 pub fn kind_of(wallet: Wallet) -> AccountKind {
     match wallet {
         Wallet::Points => AccountKind::Bonus,

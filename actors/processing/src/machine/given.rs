@@ -1,8 +1,8 @@
-//! What a programme gave a customer recently, for rules with a limit: points per day, a birthday once a year.
+//! A customer's recent awards, for limited rules such as a daily cap or a yearly birthday bonus.
 //!
-//! The root notes it from documents if the published programme has such a rule, and sends it with the balance. A store
-//! also notes what it wrote itself, and goes by both. So a daily limit holds across all stores that are online; two
-//! offline stores may both celebrate the same birthday.
+//! If the published programme has such a rule, the root tracks awards from documents and sends them with the balance. A
+//! store also tracks its own awards and uses both. So a daily limit holds across all online stores, but two offline
+//! stores may both award the same birthday bonus.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::book::{Book, space};
 
-/// Most campaigns remembered for a customer; the one that gave longest ago is forgotten.
+/// Campaigns tracked per customer. The one with the oldest award is dropped first.
 pub const CAMPAIGNS_MAX: usize = 32;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,7 +21,7 @@ pub struct Given {
     pub day: Day,
     /// Points of that day less those taken back on it, in minor units.
     pub earned: i64,
-    /// The last day on which each campaign gave.
+    /// The day of each campaign's last award.
     pub campaigns: BTreeMap<u32, Day>,
 }
 
@@ -43,7 +43,7 @@ impl Given {
         *self == Given::default()
     }
 
-    /// Count a movement of points. `limited`: what has to be remembered; none: everything. False: not this movement.
+    /// Count a points movement, or return false if it is not tracked. With `limited` of `None`, all rules are.
     fn note(&mut self, transfer: &Transfer, day: Day, limited: Option<&Limited>) -> bool {
         let (points, gives) = match transfer.code {
             TransferCode::Accrue | TransferCode::AccruePending => (transfer.amount, true),
@@ -65,7 +65,7 @@ impl Given {
         true
     }
 
-    /// What another node knows of the same customer; both may have counted some of the same movements.
+    /// Merge in another node's figures for the same customer. Both may have counted some of the same movements.
     pub(crate) fn hear(&mut self, other: &Given) {
         if other.day > self.day || self.is_empty() {
             (self.day, self.earned) = (other.day, other.earned);
@@ -75,7 +75,7 @@ impl Given {
         other.campaigns.iter().for_each(|(campaign, day)| self.gave(*campaign, *day));
     }
 
-    /// What was given to another customer who turned out to be this one.
+    /// Add the awards of a customer who was merged into this one.
     pub(crate) fn add(&mut self, other: &Given) {
         let both = if other.day == self.day { self.earned.saturating_add(other.earned) } else { 0 };
         self.hear(other);
@@ -92,10 +92,10 @@ impl Given {
     }
 }
 
-/// What was given recently, by account of points.
+/// Recent awards by points account.
 pub(crate) type AllGiven = BTreeMap<AccountId, Given>;
 
-/// Count a movement of points, and write it down if it has to be remembered.
+/// Count a points movement, and persist the result if it is tracked.
 pub(crate) fn note(all: &mut AllGiven, book: &mut Book, transfer: &Transfer, day: Day, limited: Option<&Limited>) {
     let Some(points) = points_of(transfer) else { return };
     let mut given = all.get(&points).cloned().unwrap_or_default();
@@ -105,7 +105,7 @@ pub(crate) fn note(all: &mut AllGiven, book: &mut Book, transfer: &Transfer, day
     }
 }
 
-/// The wallet to which points came or from which they were taken back, pending or not.
+/// The points wallet that a transfer credits or claws back from, whether the points are pending or active.
 pub(crate) fn points_of(transfer: &Transfer) -> Option<AccountId> {
     let side = if transfer.code == TransferCode::Clawback { transfer.debit } else { transfer.credit };
     matches!(side.kind(), Some(AccountKind::Bonus | AccountKind::BonusPending))

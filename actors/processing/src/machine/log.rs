@@ -14,14 +14,14 @@ use super::{NodeId, Now};
 /// Hash over an entry and all before it in its log.
 pub type Chain = [u8; 32];
 
-/// An entry of either log. Its body is kept as it was written, so that the chain holds on every version.
+/// An entry of either log. The body stays encoded, so that every program version computes the same hash chain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// From 0, without gaps.
     pub seq: u64,
-    /// Of a document: the incarnation of the store that wrote it. Of an entry of the root: its epoch then.
+    /// Up-log: the store's incarnation at the time of writing. Down-log: the root's epoch.
     pub inc: u32,
-    /// Of a document: how many entries of the root were applied before it. Else zero.
+    /// Up-log: how many down-log entries the store had applied. Down-log: zero.
     pub down_seen: u64,
     pub chain: Chain,
     #[serde(with = "bytes")]
@@ -87,7 +87,7 @@ impl End {
         *hasher.finalize().as_bytes()
     }
 
-    /// Whether this entry comes next and follows what is here.
+    /// Whether the entry has the next sequence number and continues the hash chain.
     pub fn takes(&self, entry: &Entry) -> bool {
         entry.seq == self.next && self.chain_of(entry) == entry.chain
     }
@@ -112,18 +112,18 @@ pub struct Stamp {
 }
 
 impl Stamp {
-    /// For what a store does by itself.
+    /// For a document that no till caused.
     pub(crate) fn of_store(now: Now) -> Stamp {
         Stamp { wall_ms: now.wall_ms, day: now.moment.day, till: 0, operator: None, receipt: None }
     }
 }
 
-/// What a store did: a line of its log.
+/// The body of an up-log entry: something a store did.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Document {
     pub operation: OperationId,
     pub stamp: Stamp,
-    /// It lost its place in the log, or was found at a till: the store's right for it is gone, and the root finds
+    /// It was cut from the log, or recovered from a till. The store's right for it is gone, so the root funds it from
     /// another source.
     #[serde(default)]
     pub recovered: bool,
@@ -135,39 +135,39 @@ pub struct Document {
 pub enum Act {
     /// A movement, in the accounts of the root, with its lots.
     Move(Transfer),
-    /// A customer whom the root could not be asked about.
+    /// A customer registered while the root was unreachable.
     Open { customer: Box<Customer> },
-    /// Everything that the tills remember is reported.
+    /// Recovery is complete: all tills have reported their operations.
     Recovered,
 }
 
-/// What the root tells a store: a line of the other log.
+/// The body of a down-log entry: something the root tells a store.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Told {
     /// Rights: from wallets into the store's escrow.
     Grant { transfers: Vec<Transfer> },
-    /// A new incarnation begins after this many documents of the old one; the old one's rights are gone.
+    /// A new incarnation begins after `up_next` documents. The old incarnation's rights are revoked.
     Fence {
         inc: u32,
         up_next: u64,
         tills: Vec<u32>,
-        /// Of the comparison in which the store said that it was restored; zero: people fenced it.
+        /// The nonce of the `Sync` in which the store reported a restore; zero if an administrator fenced it.
         #[serde(default)]
         nonce: u64,
     },
-    /// All that is known of a customer now.
+    /// The customer's current record.
     Customer(Box<Customer>),
-    /// The balance of an account, for screens; for points also what was given recently, for rules with a limit.
+    /// An account's balance, for display. For points it includes recent awards, for limited rules.
     Balance {
         account: AccountId,
         balance: i64,
         #[serde(default, skip_serializing_if = "Given::is_empty")]
         given: Given,
     },
-    /// Give back what you do not need of this wallet: somebody wants to spend it elsewhere.
+    /// Return the unused rights on this wallet, because they are needed elsewhere.
     Recall { account: AccountId },
-    /// A document that was born at the root, kept here as its second copy.
+    /// Transfers made at the root, which the store keeps as a backup copy.
     Copy { transfers: Vec<Transfer> },
 }
 

@@ -1,9 +1,8 @@
-//! The root: the one book of all customers, and what every store may spend of them.
+//! The root: the master book of all customers, and of each store's rights to spend from their wallets.
 //!
-//! It takes the documents of each store in the order in which they were written, grants rights by moving them into the
-//! store's escrow, and never takes one back after a timeout: a right ends when the store spends it, returns it, or is
-//! fenced. After a restore from a backup the root begins a new epoch, and grants nothing until every store has returned
-//! what the root lost.
+//! It applies each store's documents in log order and grants rights by moving money into the store's escrow. A right
+//! never times out: it ends when the store spends it, returns it, or is fenced. After a restore from a backup the root
+//! begins a new epoch, and grants nothing until every store has sent back what the root lost.
 //!
 //! Must never: let a wallet go below its limit, post an operation twice, or write into the log of a store that it has
 //! not compared since its last restore.
@@ -40,7 +39,7 @@ pub use people::PeopleError;
 /// How far apart the epochs of two restores from one backup may be.
 const EPOCHS_APART: u32 = 1 << 16;
 
-/// What simulations set otherwise.
+/// Parameters that simulations override.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Policy {
     /// A store that asks for a customer gets rights up to this much of each wallet, in minor units.
@@ -59,7 +58,7 @@ impl Default for Policy {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Out {
     Reply(Reply),
-    /// Entries as they stand in the book after the commit: the shell reads them.
+    /// Ranges of log entries, which the shell reads from the book after the commit.
     Entries {
         epoch: u32,
         ups: Range,
@@ -91,11 +90,11 @@ pub(crate) struct PeerRow {
     inc: u32,
     up: End,
     down: End,
-    /// Fenced, and it has not yet reported everything that its tills remember.
+    /// The store was fenced and has not yet reported all its tills' operations.
     recover: bool,
-    /// Given up: its number is not used again.
+    /// Given up as lost; its number is never reused.
     retired: bool,
-    /// The epoch in which its logs were last found equal to those here.
+    /// The last epoch in which its logs were found to match the root's.
     synced: u32,
     tills: BTreeSet<u32>,
     /// The root was restored, and this store may have been too: nobody is granted anything until its tills have
@@ -105,7 +104,7 @@ pub(crate) struct PeerRow {
 }
 
 impl PeerRow {
-    /// What its tills remember is not known yet.
+    /// Whether the root still waits for this store's tills to report.
     fn waits(&self) -> bool {
         self.recover || self.doubtful
     }
@@ -129,7 +128,7 @@ struct Want {
     until_ms: u64,
 }
 
-/// What people must look at.
+/// An irregularity that needs an administrator's attention.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Alert {
     pub number: u64,
@@ -176,7 +175,7 @@ pub struct PeerStanding {
     pub recovering: bool,
     pub synced: bool,
     pub retired: bool,
-    /// Elapsed milliseconds of the root when it last spoke.
+    /// When the store was last heard from, in the root's elapsed milliseconds.
     pub heard_ms: u64,
     pub tills: Vec<u32>,
 }
@@ -258,8 +257,8 @@ impl Root {
         );
     }
 
-    /// Two restores from one backup must not share an epoch: stores would take entries of the first for entries of the
-    /// second. The clock only makes them differ; if the later one comes out lower, [`Root::hear_epoch`] puts it above.
+    /// Two restores from one backup must get different epochs, or stores would confuse their log entries. The clock
+    /// only makes them differ; if the later epoch comes out lower, [`Root::hear_epoch`] raises it.
     pub(super) fn say_epoch(&mut self, now: Now) {
         if std::mem::take(&mut self.meta.epoch_unsaid) {
             self.epoch_after(self.meta.epoch, now);
@@ -272,8 +271,8 @@ impl Root {
         self.put_meta();
     }
 
-    /// A store knows a later epoch, from a life of this root that came after its backup. False: this is an old root
-    /// that came back, and it must stay silent.
+    /// Handle a store that knows a higher epoch, which the root reached after its backup was taken. Returns false if
+    /// this is a stale root that has come back and must not answer.
     pub(super) fn hear_epoch(&mut self, store: NodeId, epoch: u32, now: Now) -> bool {
         if epoch <= self.meta.epoch {
             return true;
@@ -282,8 +281,8 @@ impl Root {
             tracing::error!(store, epoch, known = self.meta.epoch, "a store knows a later root than this one");
             return false;
         }
-        // Nothing was granted in this epoch; stores that reported in it report again. Another life of this root may
-        // have heard the same before, and would also take the next number.
+        // Nothing was granted in this epoch, and stores that reported in it will report again. Do not simply take the
+        // next number: an earlier restore may have heard the same epoch and taken it.
         self.epoch_after(epoch + 1, now);
         true
     }
@@ -336,12 +335,12 @@ impl Root {
         self.alerts.insert(number, alert);
     }
 
-    /// Write an entry into a store's down-log. A store that was not compared since the last restore hears it later.
+    /// Append to a store's down-log. A store that has not synced since the last restore is skipped and told later.
     fn tell(&mut self, store: NodeId, told: &Told) -> bool {
         self.tell_at(store, told).is_some()
     }
 
-    /// Return the number of the entry.
+    /// Like [`Root::tell`], but returns the entry's sequence number.
     fn tell_at(&mut self, store: NodeId, told: &Told) -> Option<u64> {
         let epoch = self.meta.epoch;
         let peer = self.peers.get_mut(&store)?;
@@ -357,7 +356,7 @@ impl Root {
         Some(place)
     }
 
-    /// Make sure that a wallet has its account. False: its customer is not known.
+    /// Ensure that a wallet's account exists. Returns false if its customer is unknown.
     fn open_wallet(&mut self, account: AccountId) -> bool {
         if self.book.ledger.account(account).is_some() {
             return true;
@@ -388,12 +387,12 @@ impl Root {
         }
     }
 
-    /// Plain transfers, for programs that bring their own rules.
+    /// Post raw transfers, for clients that apply their own rules.
     pub fn post_plain(&mut self, transfers: &[Transfer], now: Now) -> Vec<domain::ledger::transfer::Code> {
         self.book.post(transfers, now)
     }
 
-    /// A movement that is the root's own, or was a store's.
+    /// Post a movement made by the root or by a store.
     fn post(&mut self, transfer: Transfer, now: Now) -> domain::ledger::transfer::Code {
         for account in [transfer.debit, transfer.credit] {
             if account.kind() == Some(AccountKind::Expense) {
@@ -403,8 +402,7 @@ impl Root {
         self.book.post_one(transfer, now)
     }
 
-    /// After money or points came into a wallet: what was owed is settled, what belongs to a merged customer is
-    /// forwarded, and waiting stores are served.
+    /// Call after crediting a wallet: settles debts, forwards a merged customer's funds, and serves waiting stores.
     fn came_in(&mut self, wallet: AccountId, now: Now) {
         self.expire_now(wallet, now);
         self.settle_shortfall(wallet, now);

@@ -1,9 +1,9 @@
 //! The processing centre of a store: it approves from rights that the root granted it, and can work offline for days.
 //!
-//! Its ledger holds, under the account ids of the root, what this store may spend (escrow) and what it did. Each thing
-//! that it does is a document of its up-log; what the root tells it is its down-log. After a start it trusts its own
-//! book only when the root has compared logs with it and its tills have reported what they remember: a book that was
-//! restored from a backup would spend rights twice.
+//! Its ledger holds this store's rights (escrow) and movements, under the root's account ids. Everything it does is a
+//! document in its up-log; the root's messages form its down-log. After startup it trusts its book only once the root
+//! has compared logs with it and its tills have reported their operations, because a book restored from a backup would
+//! spend rights twice.
 //!
 //! Must never: spend without a right, write into its log before it knows where the log ends, or forget a document.
 
@@ -29,21 +29,21 @@ use super::log::{Act, Document, End, Entry, Stamp};
 use super::{Machine, NodeId, Now};
 use crate::store::{Row, StoreError};
 
-/// Entries of a log that stay in memory after the other side has them, for a root that is restored from a backup.
+/// Acknowledged log entries that stay in memory, in case the root is restored from a backup.
 const KEPT_MAX: usize = 100_000;
-/// Most documents that wait for the first word from the root after a start.
+/// An error is logged if more documents than this wait for the first sync after startup.
 const WAITING_MAX: usize = 100_000;
 
-/// Bits of a mark for the number of documents: enough for all that one store will ever write.
+/// The bits of [`Subordinate::mark`] that count documents: more than a store will ever write.
 const MARK_DOCUMENTS_BITS: u32 = 40;
 
-/// Documents of a till without anything for accounts that a start may have to look through again.
+/// How many of a till's receipts without account operations may be rescanned after a restart.
 const LOOKED_AT_AGAIN_MAX: i64 = 1_000;
 
-/// What simulations set otherwise.
+/// Parameters that simulations override.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Policy {
-    /// How long a silent till is waited for after a start, once the root agrees. None: for ever.
+    /// How long after startup to wait for a silent till, provided the logs are in sync. `None`: for ever.
     pub excuse_tills_after_ms: Option<u64>,
     /// A right that nobody used for this long is returned.
     pub idle_ms: u64,
@@ -60,7 +60,7 @@ impl Default for Policy {
 /// Rules that the simulator leaves out to see that their absence is noticed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutant {
-    /// A restored store says nothing of it and keeps its rights.
+    /// A restored store does not report the restore and keeps its rights.
     KeepsRights,
     /// Trusts its book at once after a start.
     NoWitness,
@@ -70,16 +70,16 @@ pub enum Mutant {
     NoQuarantine,
 }
 
-/// What is written down besides customers and logs.
+/// Persistent state other than customers and logs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Meta {
     /// The number that the root gave this store.
     me: NodeId,
     inc: u32,
     epoch: u32,
-    /// A fence was applied, and not everything that the tills remember is reported yet.
+    /// A fence was applied, and not all tills have reported their operations yet.
     recover: bool,
-    /// How much of the log the root certainly has.
+    /// The end of the part of the up-log that the root has acknowledged.
     acked: End,
     next_waiting: u64,
 }
@@ -100,7 +100,7 @@ pub struct Standing {
     /// Documents that the root has not acknowledged.
     pub unsent: u64,
     pub waiting: usize,
-    /// Tills that have not yet reported what they remember.
+    /// Tills that have not yet reported their operations.
     pub unheard: Vec<u32>,
 }
 
@@ -118,10 +118,10 @@ pub struct Subordinate {
     given: AllGiven,
     limits: BTreeMap<Vec<u8>, i64>,
     waiting: BTreeMap<u64, Document>,
-    /// The numbers of those that wait, by operation.
+    /// Keys of `waiting`, by operation.
     waits: BTreeMap<OperationId, u64>,
     fed: BTreeMap<u32, i64>,
-    /// The same as it was last written down.
+    /// `fed` as last persisted.
     fed_kept: BTreeMap<u32, i64>,
     // Not persisted: found out again after every start.
     restored: bool,
@@ -132,7 +132,7 @@ pub struct Subordinate {
     /// The root's end of the up-log, as it last said.
     root_next: u64,
     nonce: Option<u64>,
-    /// Of the comparisons in which it said that it was restored.
+    /// Nonces of the syncs in which this store reported a restore.
     asked_fence: VecDeque<u64>,
     used_ms: BTreeMap<AccountId, u64>,
     swept: Option<Day>,
@@ -207,13 +207,13 @@ impl Subordinate {
         self.me != super::ROOT
     }
 
-    /// The last receipt of a till that was looked at.
+    /// The till's last processed receipt.
     pub fn fed(&self, till: u32) -> i64 {
         self.fed.get(&till).copied().unwrap_or(0)
     }
 
-    /// `keep` it in any case: the receipts had something for accounts. A commit for each of the others would be a
-    /// waste: after a start they are looked at again.
+    /// `keep` forces a write, for receipts that had account operations. Other receipts are not worth a commit each:
+    /// they are rescanned after a restart.
     pub fn set_fed(&mut self, till: u32, sequence: i64, keep: bool) {
         self.fed.insert(till, sequence);
         let kept = self.fed_kept.entry(till).or_default();
@@ -258,8 +258,8 @@ impl Subordinate {
         self.down.entries.iter()
     }
 
-    /// How far this book has come. It only grows: a till that has seen a higher mark knows that the book was set back,
-    /// even if nothing of the till's own was lost.
+    /// A monotonic position of this book. A till that has seen a higher mark proves that the book was rolled back, even
+    /// if none of that till's operations were lost.
     pub fn mark(&self) -> u64 {
         u64::from(self.meta.inc) << MARK_DOCUMENTS_BITS | self.up.end.next.min((1 << MARK_DOCUMENTS_BITS) - 1)
     }
@@ -272,13 +272,13 @@ impl Subordinate {
         self.book.put(space::META, b"store", &self.meta);
     }
 
-    /// Whose number it is, following merges.
+    /// The owner of a card or phone, following merges.
     pub fn whose(&self, number: &str) -> Option<&Customer> {
         self.people.whose(number)
     }
 
-    /// Apply a document to this book and write it into the log. While the end of the log is not known, the document
-    /// waits until it has its place: applied earlier, it could stand on the wrong side of a fence that is relearned.
+    /// Apply a document and append it to the log. Until the end of the log is known the document is queued, because it
+    /// could otherwise land on the wrong side of a fence that is yet to be recovered.
     fn write(&mut self, document: Document, now: Now) {
         if self.agreed && !self.restored {
             self.carry_out(&document, now);
@@ -317,7 +317,7 @@ impl Subordinate {
         std::mem::take(&mut self.waiting).into_values().collect()
     }
 
-    /// The end of the log is known: write what waited into it.
+    /// Append the queued documents, now that the end of the log is known.
     fn flush(&mut self, now: Now) {
         for document in self.waits_no_more() {
             self.carry_out(&document, now);
@@ -335,7 +335,7 @@ impl Subordinate {
                 }
                 let code = self.book.post_one(local.clone(), now);
                 if !code.is_posted() {
-                    // Another source stands in for it here, under a number of its own, for the first one is used up.
+                    // Fund it from the clearing account instead, under a new id because the refusal used up the first.
                     tracing::warn!(operation = ?document.operation, %code, "a movement did not fit this store's book");
                     local.id = TransferId(local.id.0 ^ 0xF);
                     local.debit = AccountId::house(AccountKind::Clearing, local.debit.asset(), self.me, 0);
@@ -361,8 +361,7 @@ impl Subordinate {
         }
     }
 
-    /// A movement in the accounts of this store's book: what the book does not keep is replaced by its clearing
-    /// account.
+    /// Map a movement onto this store's book: accounts that the store does not keep become its clearing account.
     fn local(&self, transfer: &Transfer, recovered: bool) -> Transfer {
         let clearing = |id: AccountId| AccountId::house(AccountKind::Clearing, id.asset(), self.me, 0);
         let here = |id: AccountId| match id.kind() {
@@ -393,12 +392,12 @@ pub(crate) fn movement(
     Transfer { flags: IMPORTED, reference, ..Transfer::plain(id, code, debit, credit, amount) }
 }
 
-/// The end of a hold: nothing is taken.
+/// A transfer that releases a hold without capturing it.
 pub(crate) fn void(id: TransferId, code: TransferCode, hold: TransferId) -> Transfer {
     Transfer { pending: hold, flags: VOID_PENDING, ..movement(id, code, AccountId(0), AccountId(0), 0, 0) }
 }
 
-/// The movement of an operation that a till asked for. Line 1 is its hold.
+/// The line of a till operation's movement. Line 1 is its hold.
 pub(crate) const MOVED: u8 = 2;
 
 pub(crate) fn document(operation: OperationId, stamp: Stamp, transfer: Transfer) -> Document {

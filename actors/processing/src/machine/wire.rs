@@ -1,8 +1,7 @@
-//! What a store and the root say to each other. Any message may be lost, repeated, late or out of order.
+//! Messages between a store and the root. Any of them may be lost, repeated, delayed or reordered.
 //!
-//! The store asks and the root answers, so the root needs no connection to the store. Normally: `Push` and `Ack` with
-//! `Downs`. After a start, or when the two do not agree: `Hello`, `Welcome` with a nonce, `Sync` with that nonce, which
-//! counts once.
+//! The store asks and the root answers, so the root never connects to a store. Normally `Push` is answered by `Downs`
+//! and `Ack`. After startup or a mismatch they exchange `Hello`, `Welcome` with a single-use nonce, and `Sync`.
 
 use domain::ledger::AccountId;
 use messages::codec::{BodyError, from_body, to_body};
@@ -34,16 +33,16 @@ pub enum Say {
         epoch: u32,
         inc: u32,
         up: Vec<Entry>,
-        /// Entries of the root that are applied.
+        /// How many down-log entries the store has applied.
         down_next: u64,
         /// All tills have reported, and nothing is missing in the store's book.
         #[serde(default)]
         trusted: bool,
-        /// How far the root had this store's own log, as it last said.
+        /// The up-log position that the root last acknowledged.
         #[serde(default)]
         up_next: u64,
     },
-    /// Who is it, and may this store have rights to spend?
+    /// Ask for a customer's record or for rights.
     Want {
         epoch: u32,
         inc: u32,
@@ -67,16 +66,16 @@ pub enum Who {
 pub struct Sync {
     pub nonce: u64,
     pub inc: u32,
-    /// The store was restored from a backup, or has reason to fear it.
+    /// The store was restored from a backup, or suspects it.
     pub restored: bool,
     /// Some of its tills have not reported yet since its start, so it may have been restored and not know it.
     #[serde(default)]
     pub unheard: bool,
     pub up: End,
     pub down: End,
-    /// From where the root's copy ends.
+    /// Up-log entries that the root lacks.
     pub ups: Vec<Entry>,
-    /// What the root itself lost.
+    /// Down-log entries that the root has lost.
     pub downs: Vec<Entry>,
 }
 
@@ -88,7 +87,7 @@ pub enum Reply {
         nonce: u64,
         up: End,
         down_next: u64,
-        /// Of the last entry of the down log.
+        /// The hash of the last down-log entry.
         down_chain: Chain,
     },
     Ack {
@@ -96,30 +95,30 @@ pub enum Reply {
         inc: u32,
         up_next: u64,
         down_next: u64,
-        /// The root waits for what the tills of this store remember.
+        /// The root waits for this store's tills to report their operations.
         recover: bool,
-        /// Of the `Sync` that it answers; zero: it answers another message.
+        /// The nonce of the `Sync` being answered; zero for other messages.
         nonce: u64,
     },
     Downs {
         epoch: u32,
-        /// What the store lost of its own log.
+        /// Up-log entries that the store has lost.
         ups: Vec<Entry>,
         downs: Vec<Entry>,
     },
 }
 
-/// What a store asks over the line.
+/// A store's request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Envelope {
     /// The number that the store was given; zero: it has none yet.
     pub node: NodeId,
     pub messages: Vec<ToRoot>,
-    /// If there is nothing to tell, the answer may wait a while for something.
+    /// Long poll: the root may delay its answer until it has news.
     pub waits: bool,
 }
 
-/// What the root answers.
+/// The root's response.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answered {
     /// The number of the store that asked.

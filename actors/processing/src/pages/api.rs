@@ -1,4 +1,4 @@
-//! Customer accounts for web shops and apps: who a customer is, balances and movements; [`posts`] has what moves money.
+//! The accounts API for web shops and apps: customers, balances and statements. Payments are in [`posts`].
 //!
 //! Amounts are decimal strings. Refusals are JSON `{"code", "text"}` with the codes of [`error`]: one for each kind, so
 //! that a program can act on it.
@@ -30,7 +30,7 @@ use error::{ApiError, ApiErrorKind};
 /// Most movements in one answer.
 const LINES_MAX: usize = 100;
 
-/// The description of the interface, for programs that generate clients.
+/// The OpenAPI description, for generating clients.
 const OPENAPI: &str = include_str!("../../../../deploy/accounts-openapi.json");
 
 type Answer = Result<HttpResponse, ApiError>;
@@ -119,7 +119,7 @@ fn line(line: &Line, names: &Names, offset: FixedOffset) -> Value {
     })
 }
 
-/// Newest first; `before` of the answer goes on.
+/// Newest first. Pass the answer's `before` to get the next page.
 pub async fn statement(page: Page<ViewAccounts, Accounts>, number: Path<String>, which: Query<Which>) -> Answer {
     let found = found(&page, number.into_inner()).await?;
     let now = chosen(&found, &which)?;

@@ -115,7 +115,7 @@ fn day_max(sent: &Filled) -> Result<Option<i64>, ChangeError> {
     Ok(given(sent, "day_max").map(|_| amount(&typed_amount(sent, "day_max"))).transpose()?)
 }
 
-/// Do what the pressed button says. Return the word for the address that follows.
+/// Run the pressed button's action. Returns the `done` parameter for the redirect.
 pub(super) fn carry(
     root: &mut Root,
     owner: u64,

@@ -34,7 +34,7 @@ pub(super) struct Query {
     /// As "points.1".
     wallet: String,
     pub(super) as_of: String,
-    /// Rights of stores as well.
+    /// Include grants and returns of store rights.
     pub(super) rights: bool,
     /// Where to continue.
     pub(super) from: String,
@@ -117,7 +117,7 @@ async fn shown<R>(page: &Page<R, Accounts>, owner: &str, query: &Query, told: To
         let lines_max = if is_file { LINES_EXPORTED } else { LINES_SHOWN };
         let wanted = Wanted { wallet: account, as_of, lines_max, with_rights: query.rights };
         let mut read = statement::read(words, &page.root, &query.from, &wanted).await?;
-        // A file has all of it, however far back it goes.
+        // An export keeps reading, however far back the movements go.
         while let Some(next) = read.next.filter(|_| is_file && read.lines.len() < LINES_EXPORTED) {
             let further = statement::go_on(words, &page.root, next, &wanted).await?;
             read.lines.extend(further.lines);

@@ -24,7 +24,7 @@ use crate::machine::root::RequestState;
 /// Most customers that a search finds.
 const FOUND_MAX: usize = 50;
 
-/// By card, phone, customer number, or a part of the name; nothing: the newest.
+/// Search by card, phone, customer number or part of the name. An empty search lists the newest.
 async fn found<R>(page: &Page<R, Accounts>, text: &str) -> Result<Vec<Customer>, Refusal> {
     let text = text.trim().to_owned();
     if text.is_empty() {

@@ -1,4 +1,4 @@
-//! Lists that people look through now and then: open holds, alerts, budgets of campaigns.
+//! Pages of open holds, alerts and campaign budgets.
 
 use web::forms::{Filled, Form, Kind, button, text};
 use web::page::Page;
@@ -76,7 +76,7 @@ async fn budgets_shown<R>(page: &Page<R, Accounts>, query: &Query, told: Told) -
     draw(page, &words.say("budgets-title"), sheet)
 }
 
-/// Programme, campaign and the most that it may give; or a sentence about what cannot be used.
+/// Parse the programme, campaign and budget. The error is a translated message.
 fn budget_of(words: &Words, sent: &Filled) -> Result<(u32, u32, Option<i64>), String> {
     let number = |name: &str, key: &str| {
         let given = text(sent, name);

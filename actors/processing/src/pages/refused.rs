@@ -49,7 +49,7 @@ impl Reason for BadAmount {
 }
 
 impl Reason for Code {
-    /// Some reasons of the ledger cannot come from a page: those stay in its own words.
+    /// Codes that no page can cause have no translation and stay in English.
     fn said(&self, words: &Words) -> String {
         let key = format!("refused-code-{}", listed(self));
         words.find(&key).unwrap_or_else(|| sentence(self))

@@ -1,4 +1,4 @@
-//! What takes two people: requests, and the second person's decision.
+//! The page of requests that need a second person's approval.
 
 use web::forms::{ACTION, Filled, Form, button, text};
 use web::page::Page;
@@ -54,7 +54,7 @@ async fn shown<R>(page: &Page<R, Accounts>, query: &Query, told: Told) -> Answer
     draw(page, &words.say("requests-title"), Sheet { told, tab: PATH, sections, ..Sheet::default() })
 }
 
-/// Taking back one's own request needs no question: it can be made again. A decision on another person's is final.
+/// Withdrawing your own request needs no confirmation, since it can be made again. Deciding another's is final.
 fn form(words: &Words, request: &Request, is_own: bool) -> Form {
     let buttons = match is_own {
         true => vec![button("refuse", words.say("request-take-back"))],

@@ -1,4 +1,4 @@
-//! The statement of a wallet: read from a place in the book, and drawn with a link to older movements.
+//! A wallet's statement, read from a cursor and drawn with a link to older movements.
 
 use domain::money::Money;
 use domain::tender::Wallet;
@@ -17,7 +17,7 @@ use crate::keeper::Door;
 use crate::machine::root::Root;
 use crate::statement::{self, Place, Statement, StatementError, Wanted};
 
-/// A place of a statement as addresses and machines carry it.
+/// A statement cursor as used in URLs and the API.
 pub(super) fn place_text(place: &Place) -> String {
     format!("{}.{}.{}", place.block, place.balance, place.turnover)
 }
@@ -40,7 +40,7 @@ fn unreadable(words: &Words, error: StatementError) -> Refusal {
     }
 }
 
-/// The statement of a wallet, from where it is asked.
+/// Read a statement from the cursor `from`, or from the newest block if it is empty.
 pub(super) async fn read(words: &Words, root: &Door<Root>, from: &str, wanted: &Wanted) -> Result<Statement, Refusal> {
     let newest = statement::newest(root, wanted.wallet).await.map_err(|error| unreadable(words, error))?;
     let place = match from {

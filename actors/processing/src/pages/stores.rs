@@ -1,4 +1,4 @@
-//! Stores and what they may spend; and what two people do when one is lost.
+//! The page of stores and their rights, with the two-person forms for a lost store.
 
 use web::forms::{ACTION, Filled, Form, Kind, button, text};
 use web::page::Page;

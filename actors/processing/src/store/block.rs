@@ -1,14 +1,14 @@
 //! A block of the account book: what one commit wrote, chained to the one before, and its layout in bytes.
 //!
-//! The layout is fixed and little-endian, the same in a file, a database and an export, and is what the hash is of.
+//! The layout is fixed and little-endian. Files, databases and exports share it, and the hash is computed over it.
 
 use super::StoreError;
 
-/// Largest block, in bytes: a batch of 8,189 postings with many lots, and its rows. Longer ones are damage, not data.
+/// Enough for a batch of 8,189 postings with many lots, plus its rows. A longer block is treated as corrupt.
 pub const BLOCK_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// Number, time, day, count, length of postings, hash of the block before.
 const HEAD_BYTES: usize = 8 + 8 + 4 + 4 + 4 + 32;
-/// A row that is removed has no value: its length says so.
+/// The value length that marks a removed row.
 const REMOVED: u32 = u32::MAX;
 
 /// The last block: its number and its hash. An empty book has number 0 and a hash of zeros.
@@ -70,7 +70,7 @@ impl Block {
         Head { number: self.number, hash: self.hash }
     }
 
-    /// Refused, unless it is the next one and its content is what its hash says.
+    /// Check that this block follows `head` and matches its hash.
     pub fn check_follows(&self, head: Head) -> Result<(), StoreError> {
         if self.number != head.number + 1 {
             return Err(StoreError::OutOfOrder { head: head.number, got: self.number });
@@ -142,7 +142,7 @@ pub(super) fn encode_rows(rows: &[Row]) -> Vec<u8> {
     out
 }
 
-/// Rows that fill these bytes exactly.
+/// Decode rows; trailing bytes are an error.
 pub(super) fn decode_rows(bytes: &[u8]) -> Result<Vec<Row>, StoreError> {
     let mut bytes = Bytes { rest: bytes };
     let rows = bytes.rows()?;

@@ -1,7 +1,7 @@
 //! The account book in a database: a SQLite file of its own, or PostgreSQL.
 //!
-//! A block of postings alone is one statement, which commits by itself; with rows or pages it is one transaction.
-//! Statements come in few sizes, so that the driver has them prepared.
+//! A block with only postings is one autocommit statement; with rows or pages it is a transaction. Statements come in a
+//! few fixed sizes, so that the driver can reuse them prepared.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,20 +24,20 @@ use super::block::{decode_rows, encode_rows};
 use super::run::{RunHead, RunPage};
 use super::{Block, Head, Loading, Page, READ_BYTES_MAX, Row, SavedPage, Store, StoreError};
 
-/// Of a new SQLite file: a block is a megabyte in one row, which in the usual 4 KiB is a chain of 256 pages.
+/// Page size of a new SQLite file. A block can be a 1 MB row, which would span 256 pages at the default 4 KiB.
 const PAGE_BYTES: u32 = 16 * 1024;
-/// Rows of one statement. Four columns of the most are 2,048 values: SQLite takes 32,766 and PostgreSQL 65,535.
+/// Batch sizes. The largest binds 2,048 values in four columns; SQLite allows 32,766 and PostgreSQL 65,535.
 const ROWS_A_STATEMENT: [usize; 4] = [512, 64, 8, 1];
 /// Blocks that loading asks for at once.
 const LOAD_BLOCKS: usize = 1024;
-/// Pages of runs are numbered within their run below this.
+/// Upper bound on page numbers within a run.
 const RUN_PAGES: i64 = 65_536;
-/// Connections to PostgreSQL: one writes, the others answer questions.
+/// One connection writes, the others serve reads.
 pub(crate) const POSTGRES_CONNECTIONS_MAX: u32 = 4;
 
 pub struct DatabaseStore {
     database: Database,
-    /// None: it has to be read. Only the holder of the lock may write.
+    /// The cached head; `None` if it must be read again. Only the holder of this lock may write.
     head: Mutex<Option<Head>>,
     /// Checked in every transaction that writes, if several processes could write.
     fence: Option<Fence>,
@@ -49,12 +49,12 @@ impl DatabaseStore {
         DatabaseStore { database, head: Mutex::new(None), fence: None }
     }
 
-    /// Written only for as long as nobody else has taken the lease.
+    /// Writes fail once another process has taken the lease.
     pub fn fenced(self, fence: Fence) -> DatabaseStore {
         DatabaseStore { fence: Some(fence), ..self }
     }
 
-    /// Open, or make, the SQLite file.
+    /// Open or create the SQLite file.
     pub async fn open_sqlite(file: &Path) -> Result<DatabaseStore, StoreError> {
         if !file.exists() {
             make_file(file).await.map_err(|error| DbErr::Conn(RuntimeErr::SqlxError(error.into())))?;
@@ -153,7 +153,7 @@ async fn make_file(file: &Path) -> Result<(), sqlx::Error> {
     options.connect().await?.close().await
 }
 
-/// In parts of few sizes.
+/// Split into batches of the sizes in [`ROWS_A_STATEMENT`].
 fn parts<T>(mut items: Vec<T>) -> impl Iterator<Item = Vec<T>> {
     std::iter::from_fn(move || {
         let size = ROWS_A_STATEMENT.into_iter().find(|size| *size <= items.len())?;
@@ -262,7 +262,7 @@ fn hash(number: i64, bytes: Vec<u8>) -> Result<[u8; 32], StoreError> {
     bytes.try_into().map_err(|_| StoreError::damaged(format!("a hash of block {number}")))
 }
 
-/// Whether it is certain that nothing was written.
+/// Classify a write error by whether the block is certainly not written.
 fn sort_out(block: u64, error: DbErr) -> StoreError {
     if matches!(error, DbErr::ConnectionAcquire(_)) {
         return StoreError::Database(error);
@@ -274,7 +274,7 @@ fn sort_out(block: u64, error: DbErr) -> StoreError {
         _ => None,
     };
     match code.as_deref() {
-        // Disk full, of SQLite and of PostgreSQL.
+        // "Disk full" in SQLite and PostgreSQL.
         Some("13" | "53100") => StoreError::Full,
         // The number is taken: another process wrote it.
         Some("1555" | "2067" | "23505") => StoreError::OtherBook { block },

@@ -35,11 +35,11 @@ pub enum ExportError {
 pub struct Exported {
     pub node: u32,
     pub head: Head,
-    /// Of the whole file except itself: what people compare.
+    /// The hash of the whole file before it, for comparing copies.
     pub hash: [u8; 32],
 }
 
-/// Write all blocks that there are now.
+/// Write all blocks committed so far.
 pub async fn export(store: &dyn Store, node: u32, out: &mut (dyn Write + Send)) -> Result<Exported, ExportError> {
     let end = store.head().await?;
     let mut out = Hashing { inner: out, hasher: blake3::Hasher::new() };
@@ -118,7 +118,7 @@ impl<R: Read> Export<R> {
         Ok(export)
     }
 
-    /// The next block, which follows the one before; none after the last, if the whole file was right.
+    /// The next block, checked against the previous one. `None` at the end, if the whole file is valid.
     pub fn next_block(&mut self) -> Result<Option<Block>, ExportError> {
         if self.exported.is_some() {
             return Ok(None);
@@ -132,7 +132,7 @@ impl<R: Read> Export<R> {
         if length > BLOCK_BYTES_MAX {
             return Err(damaged);
         }
-        // An untrusted length takes no memory before its bytes are there.
+        // The length is untrusted, so do not preallocate.
         let mut bytes = Vec::new();
         (&mut self.input).take(length as u64).read_to_end(&mut bytes)?;
         if bytes.len() < length {
@@ -147,7 +147,7 @@ impl<R: Read> Export<R> {
         }
     }
 
-    /// What was read, when it was read to its end.
+    /// The summary, once the whole file has been read.
     pub fn exported(&self) -> Option<Exported> {
         self.exported
     }

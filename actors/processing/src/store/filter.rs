@@ -1,8 +1,8 @@
-//! Tells of most ids that they are not in a run, without reading it.
+//! Rules out most ids without reading a run.
 //!
-//! A Bloom filter that keeps the bits of one id in one cache line of the processor: a question costs one cache miss.
+//! A blocked Bloom filter: all bits of an id are in one cache line, so a lookup costs one cache miss.
 
-/// Bits kept per id: about one question in a hundred is answered "maybe" in vain.
+/// Bits per id, for about 1 % false positives.
 const BITS_AN_ID: usize = 10;
 /// Bits set per id.
 const BITS_SET: u32 = 6;

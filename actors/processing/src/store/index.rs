@@ -1,10 +1,10 @@
-//! Where an old transfer is: which block holds the posting of an id.
+//! The index of old transfers: maps an id to the block that holds its posting.
 //!
 //! The ledger has recent ids in memory; all others are found here. Older ids are in runs, which are sorted, never
 //! changed, and kept beside the book. A run is searched only for ids between its first and its last, and only when its
 //! filter says maybe. Ids grow with time, so a new id costs one comparison per run.
 //!
-//! Runs are derived from blocks: if anything is missing or wrong with them, they are made again.
+//! Runs are derived from blocks, and are rebuilt if they are missing or damaged.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ const SCAN_BLOCKS: usize = 256;
 #[derive(Debug)]
 pub struct Index {
     runs: Vec<Run>,
-    /// Ids that are being made into a run. They are answered from here until the run is there.
+    /// Ids of the run being built. Lookups use them until it is written.
     sealing: Option<Arc<Tail>>,
     tail: Tail,
     run_ids: usize,
@@ -35,13 +35,13 @@ pub struct Index {
 pub(super) struct Tail {
     pub(super) first_block: u64,
     pub(super) last_block: u64,
-    /// What was read from blocks, and holds that ended: the ledger may not have them in memory.
+    /// Ids read from blocks, and ended holds. The ledger may not have these in memory.
     ids: FxHashMap<TransferId, Places>,
-    /// What the ledger has in memory, with its block. It is only noted for the run.
+    /// Ids that the ledger has in memory, with their blocks. They are collected only to build the run.
     fresh: Vec<(TransferId, u32)>,
 }
 
-/// In which blocks, counted from the tail's first, a transfer was posted, and a hold ended.
+/// Offsets from the tail's first block: where a transfer was posted, and where its hold ended.
 #[derive(Clone, Copy, Debug)]
 struct Places {
     posted: u32,
@@ -85,7 +85,7 @@ impl Tail {
         self.ids.len() + self.fresh.len()
     }
 
-    /// Each with its blocks, counted from the first, in order.
+    /// All ids with their block offsets, sorted.
     pub(super) fn sorted(&self) -> Vec<(TransferId, u32)> {
         let mut ids = Vec::with_capacity(self.len());
         ids.extend_from_slice(&self.fresh);
@@ -109,7 +109,7 @@ fn ended_hold(posting: &Posting) -> Option<TransferId> {
     ended.then_some(posting.transfer.pending)
 }
 
-/// Ids that will become a run, away from the node's thread.
+/// Ids to be built into a run on another thread.
 #[derive(Debug)]
 pub struct Sealing {
     number: u32,
@@ -117,7 +117,7 @@ pub struct Sealing {
 }
 
 impl Sealing {
-    /// Sort them. This takes a tenth of a second: not for a thread that answers.
+    /// Sorting takes about 0.1 s, so do not call this on a thread that serves requests.
     pub fn build(self) -> Built {
         Built::of(self.number, &self.tail)
     }
@@ -132,18 +132,18 @@ pub struct Lookup {
     pages: Vec<(u32, u32, u64)>,
 }
 
-/// What the book has of an id.
+/// The book's record of an id.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
     pub posting: Posting,
     /// The block that has it.
     pub block: u64,
-    /// Of a hold: the capture or the void that ended it.
+    /// For a hold: the capture or void that ended it.
     pub end: Option<Posting>,
 }
 
 impl Lookup {
-    /// Read what the book has of the id.
+    /// Read the id's record from the book.
     pub async fn follow(mut self, store: &dyn Store) -> Result<Option<Found>, StoreError> {
         for (run, page, first_block) in self.pages {
             let bytes = store.run_page(run, page).await?;
@@ -205,8 +205,8 @@ impl Index {
         }
     }
 
-    /// Add what was posted and refused in a block. Every block must be added, in order. The ledger must know these ids
-    /// until their run is there: only then are they found here.
+    /// Add a block's postings, including refusals. Every block must be added, in order. The ledger must keep these ids
+    /// until their run is written, because only then does the index find them.
     pub fn add(&mut self, block: u64, postings: &[Posting]) {
         self.tail.last_block = block;
         let offset = self.tail.offset(block);
@@ -224,8 +224,8 @@ impl Index {
         each_posting(block, |posting| self.tail.read(block.number, &posting))
     }
 
-    /// Take ids if there are enough for a run, or those whose run was not written. One at a time: then pass the written
-    /// run to [`Index::sealed`].
+    /// Start a run if there are enough ids, or retry one that was not written. Build one at a time, and pass the
+    /// written run to [`Index::sealed`].
     pub fn seal(&mut self) -> Option<Sealing> {
         if self.is_due(0) {
             let next = Tail::after(self.tail.last_block);
@@ -242,7 +242,7 @@ impl Index {
         self.runs.push(run);
     }
 
-    /// Whether it is worth looking on disk. False is certain.
+    /// Whether the id may be on disk. There are no false negatives.
     pub fn maybe(&self, id: TransferId) -> bool {
         self.tails().any(|tail| tail.ids.contains_key(&id)) || self.runs.iter().any(|run| run.maybe(id))
     }

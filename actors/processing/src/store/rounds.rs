@@ -1,27 +1,27 @@
-//! Which pages are saved with which block: a few at a time, in rotation, so that every account is soon saved again and
-//! the next start replays little.
+//! Chooses the pages to save with each block: a few at a time, in rotation, so that every account is saved regularly
+//! and startup has little to replay.
 //!
 //! Invariant: all accounts that were open when the last complete round began are on pages saved in it or after. So a
 //! start needs the blocks after that block, and no older ones.
 
 use std::ops::Range;
 
-/// Kept by the shell as a row; it goes into the same block as the pages of its turn.
+/// The shell stores this as a row, in the same block as the pages of its turn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Rounds {
     /// The next page of the round.
     next: u32,
     /// The block before the one that the round began with.
     began_after: u64,
-    /// The same, of the last complete round.
+    /// `began_after` of the last complete round.
     complete_after: u64,
 }
 
 impl Rounds {
-    /// The pages to save with `block`, of `pages` that there are after it: at most `pages_max`.
+    /// Up to `pages_max` pages to save with `block`. `pages` is the page count after that block.
     pub fn turn(&mut self, block: u64, pages: u32, pages_max: u32) -> Range<u32> {
         if self.next >= pages {
-            // All pages that there were are done; those made by this block come with the next round.
+            // The round is complete. Pages created by this block go into the next one.
             self.complete_after = self.began_after;
             self.began_after = block.saturating_sub(1);
             self.next = 0;
@@ -36,8 +36,8 @@ impl Rounds {
         self.complete_after + 1
     }
 
-    /// After a start: accounts that were not on any page yet may be given places that this round has passed, so it
-    /// begins anew after `head`, the last block.
+    /// Restart the round after `head`, the last block. On startup, accounts that were not saved yet may be placed on
+    /// pages that this round has already passed.
     pub fn restart(&mut self, head: u64) {
         self.next = 0;
         self.began_after = head;

@@ -1,4 +1,4 @@
-//! One run of the index: ids in order, in pages that are read one by one; its head, which stays in memory, says which.
+//! One run of the index: sorted ids in pages that are read on demand. Its head stays in memory and locates the page.
 
 use domain::ledger::TransferId;
 
@@ -8,9 +8,9 @@ use super::{Store, StoreError};
 
 /// Ids on a page: one read of 10 KB finds an id.
 const PAGE_IDS: usize = 512;
-/// Id and how many blocks after the run's first.
+/// An id and its block's offset from the run's first block.
 const ENTRY_BYTES: usize = 16 + 4;
-/// Pages written in one transaction: blocks of payments wait for no more than that.
+/// Pages per transaction. This bounds how long a block of payments waits.
 const PAGES_AT_ONCE: usize = 64;
 
 /// A page of a run as it is kept: entries, then a checksum.
@@ -138,7 +138,7 @@ impl Run {
     }
 }
 
-/// By pages. Both entries of a hold are on one: a page begins with an id that is not on the page before.
+/// Split into pages, keeping both entries of a hold on the same page.
 fn chunks(ids: &[(TransferId, u32)]) -> impl Iterator<Item = &[(TransferId, u32)]> {
     let mut rest = ids;
     std::iter::from_fn(move || {
@@ -152,7 +152,7 @@ fn chunks(ids: &[(TransferId, u32)]) -> impl Iterator<Item = &[(TransferId, u32)
     })
 }
 
-/// How many blocks after the run's first the id was posted, and the hold ended.
+/// The block offsets at which the id was posted and, for a hold, ended.
 pub(super) fn find(run: u32, page: u32, bytes: &[u8], id: TransferId) -> Result<impl Iterator<Item = u32>, StoreError> {
     let sound = bytes.split_last_chunk::<4>().filter(|(entries, checksum)| {
         entries.len().is_multiple_of(ENTRY_BYTES) && page_checksum(run, page, entries) == u32::from_le_bytes(**checksum)

@@ -1,4 +1,4 @@
-//! Is the account book what it says it is? Everything is replayed from the first block, and compared.
+//! Verifies an account book by replaying it from the first block and comparing the result.
 //!
 //! Checked: the chain of blocks; that each transfer was posted once; double entry in every asset; that nothing is below
 //! its limit; that every page of accounts has the sums, lots and holds of its block; that every row is the last one
@@ -12,23 +12,22 @@ use rustc_hash::FxHashMap;
 use super::index::each_posting;
 use super::{Block, Head, Row, SavedPage, Store, StoreError};
 
-/// A second posting of an id is looked for among this many ids before it, at most twice as many: memory does not grow
-/// with the book.
+/// Duplicate ids are detected within a window of one to two times this size, which keeps memory bounded.
 const IDS_REMEMBERED: usize = 1_000_000;
 /// Blocks, pages and rows that are read at once.
 const BLOCKS_AT_ONCE: usize = 256;
 const PAGES_AT_ONCE: usize = 256;
 const ROWS_AT_ONCE: usize = 4096;
-/// Keys are shorter than this many bytes of 0xFF.
+/// Every key sorts before this many bytes of 0xFF.
 const KEY_BYTES_MAX: usize = 256;
 
-/// The first thing that is wrong.
+/// The first inconsistency found.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{sentence}")]
 pub struct Fault {
     /// The block that is wrong, or the one as of which something is wrong.
     pub block: u64,
-    /// The account, the row or the page, where it is one.
+    /// The affected account, row or page, if any.
     pub place: Option<String>,
     pub sentence: String,
 }
@@ -41,7 +40,7 @@ pub enum VerifyError {
     Store(#[source] StoreError),
 }
 
-/// What was found right.
+/// A summary of the verified book.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verified {
     pub head: Head,
@@ -163,7 +162,7 @@ impl Verifier {
         Ok(())
     }
 
-    /// A row, after the last block.
+    /// Compare a row. Call after the last block.
     pub fn row(&mut self, row: &Row) -> Result<(), Fault> {
         let (space, block) = (row.space, self.head.number);
         let name = row_name(space, &row.key);
@@ -176,7 +175,7 @@ impl Verifier {
         Ok(())
     }
 
-    /// All rows were given.
+    /// Call after the last row, to detect missing ones.
     pub fn rows_end(&self) -> Result<(), Fault> {
         match self.last_values.keys().min() {
             Some((space, key)) => {
@@ -187,12 +186,12 @@ impl Verifier {
         }
     }
 
-    /// All blocks were given.
+    /// Call after the last block.
     pub fn finish(mut self) -> Result<Verified, Fault> {
         let mut balances = BTreeMap::new();
         let ids: Vec<AccountId> = self.ledger.accounts().map(|(_, account)| account.id).collect();
         for id in &ids {
-            // Limits were judged with the pages.
+            // Limits were already checked with the pages.
             self.ledger.open(*id, i64::MAX);
             let kind = id.kind().ok_or_else(|| {
                 fault(self.head.number, Some(&id.to_string()), format!("account {id} is of an unknown kind"))
@@ -213,8 +212,7 @@ impl Verifier {
     }
 }
 
-/// Verify a whole book, block by block, with little memory. `done` is called with the number of every block that is
-/// right.
+/// Verify a whole book, block by block, with little memory. `done` gets the number of each valid block.
 pub async fn verify(store: &dyn Store, mut done: impl FnMut(u64) + Send) -> Result<Verified, VerifyError> {
     let mut verifier = Verifier::new();
     let head = store.head().await.map_err(|error| unreadable(error, 0))?;
@@ -286,7 +284,7 @@ fn fault(block: u64, place: Option<&str>, sentence: String) -> Fault {
     Fault { block, place: place.map(str::to_owned), sentence }
 }
 
-/// What cannot be read because it is damaged is a fault of the book; any other failure to read is not.
+/// Corruption is a fault of the book; other read errors are not.
 fn unreadable(error: StoreError, block: u64) -> VerifyError {
     match error {
         StoreError::Damaged { .. } | StoreError::HashWrong { .. } | StoreError::OtherBook { .. } => {

@@ -1,4 +1,4 @@
-//! Price labels on shelves: which must be replaced, a sheet to print, and the confirmation that they hang.
+//! Shelf label pages: the outdated labels, a sheet to print, and confirming that they were put up.
 
 mod sheet_svg;
 
@@ -27,14 +27,14 @@ use crate::requests::{HangLabels, LabelsChangedSince, OutdatedLabels};
 pub const PATH: &str = "/labels";
 pub const TITLE: &str = "labels-menu";
 
-/// Labels of one sheet: three beside each other, eight below.
+/// Three columns by eight rows.
 const SHEET_LABELS: usize = 24;
 /// Most outdated labels that the first page lists.
 const ROWS_MAX: usize = 200;
 
 type Labels = Page<OperateScales, Shelves>;
 
-/// The items with these codes, as far as the store's catalogue has them.
+/// The items with these codes, skipping any that are not in the store's catalogue.
 async fn items(page: &Labels, codes: &[ItemCode]) -> Result<Vec<Item>, Refusal> {
     let mut items = Vec::with_capacity(codes.len());
     for ItemCode(code) in codes {
@@ -46,7 +46,7 @@ async fn items(page: &Labels, codes: &[ItemCode]) -> Result<Vec<Item>, Refusal> 
     Ok(items)
 }
 
-/// The items whose labels come next, with the version of the catalogue in which they were looked up.
+/// The next items that need a new label, and the catalogue version they were read at.
 async fn outdated(page: &Labels, limit: usize) -> Result<(Vec<Item>, u64), Refusal> {
     let version = page.scales.goods.borrow().version;
     let asked = OutdatedLabels { after: String::new(), limit: limit as u64 };
@@ -83,8 +83,8 @@ pub async fn page(page: Labels, query: Query<Done>) -> Result<HttpResponse, Refu
     )
 }
 
-/// A sheet as it was first drawn: these items, in this version of the catalogue. It is in the address, so a page that
-/// is loaded again later shows the same sheet, and what changed meanwhile does not count as hung.
+/// The items and catalogue version of a sheet. They are in the URL, so a reload shows the same sheet, and a label that
+/// changed in the meantime is not marked as replaced.
 struct Drawn {
     version: u64,
     codes: Vec<ItemCode>,
@@ -109,7 +109,7 @@ impl Drawn {
 struct Body<'a> {
     words: &'a Words,
     drawn: Drawn,
-    /// Of the picture.
+    /// The URL of the SVG.
     address: String,
 }
 
@@ -144,7 +144,7 @@ pub async fn sheet_picture(page: Labels, query: Query<Filled>) -> Result<HttpRes
     Ok(HttpResponse::Ok().insert_header((header::CONTENT_TYPE, "image/svg+xml")).body(picture))
 }
 
-/// Confirm that these labels hang.
+/// Confirm that these labels are on the shelves.
 pub async fn hang(page: Labels, form: Form<Filled>) -> Result<HttpResponse, Refusal> {
     let Drawn { version, codes: items } = Drawn::read(&page.words, &form)?;
     let hung = page.scales.hang_labels.ask(HangLabels { items, version }).await.map_err(busy(&page.words))?;

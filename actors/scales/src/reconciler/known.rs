@@ -1,4 +1,4 @@
-//! What is known for certain of a scale's memory, and how it changes. It survives restarts.
+//! The confirmed contents of a scale's memory. They survive restarts.
 
 use std::collections::BTreeMap;
 
@@ -6,11 +6,11 @@ use crate::plan::Digest;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Known {
-    /// It holds what we wrote and nothing else; while that is not certain it has to be emptied first.
+    /// The scale holds only what we wrote. Until that is certain, it must be cleared first.
     pub begun: bool,
-    /// What is there, by PLU; nothing: it may be anything, or missing.
+    /// Digests by PLU. `None`: the article may be anything, or missing.
     pub items: BTreeMap<u32, Option<Digest>>,
-    /// Of the keys that were set.
+    /// The digest of the hot keys last set.
     pub keys: Option<Digest>,
     /// When it was last checked, by the shop's clock.
     pub checked_ms: Option<i64>,
@@ -18,14 +18,13 @@ pub struct Known {
     pub paused: bool,
 }
 
-/// A change of what is known, as it is written down.
+/// A persisted change to [`Known`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Note {
-    /// Anything may be on it, also at numbers that were never written.
+    /// The contents are unknown, even at PLUs that we never wrote.
     Strange,
-    /// Nothing is on it any more.
     Emptied,
-    /// What lies at these numbers may be anything.
+    /// The contents of these PLUs are unknown.
     Unknown(Vec<u32>),
     There(Vec<(u32, Digest)>),
     Gone(Vec<u32>),

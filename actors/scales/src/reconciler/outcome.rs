@@ -11,7 +11,7 @@ use crate::plan::{Digest, digest};
 pub enum Outcome {
     Greeted {
         status: LabelScaleStatus,
-        /// Its clock shows another time than the shop's, and can be set.
+        /// Its clock differs from the shop's, and can be set.
         clock_is_off: bool,
     },
     Done,
@@ -20,7 +20,7 @@ pub enum Outcome {
         halted: Halted,
         batch_items: usize,
     },
-    /// In the order in which they were asked; `kept` is what should have been found.
+    /// In request order; `kept` is the expected value.
     Read(Vec<Compared>),
     Failed(LabelScaleError),
 }
@@ -32,7 +32,7 @@ pub struct Compared {
 }
 
 impl Reconciler {
-    /// What must be written down after this outcome of the step.
+    /// The notes to persist after a step.
     pub fn after(&mut self, step: &Step, outcome: Outcome, now: Duration) -> Vec<Note> {
         let (notes, failure) = match (step, outcome) {
             (_, Outcome::Greeted { status, clock_is_off }) => return self.greeted(&status, clock_is_off, now),
@@ -41,7 +41,7 @@ impl Reconciler {
                 self.clock_is_off = false;
                 (Vec::new(), lost_line(outcome))
             }
-            // One that cannot be emptied is written over.
+            // A scale that cannot be cleared is overwritten instead.
             (Step::Clear, Outcome::Done | Outcome::Failed(LabelScaleError::NotSupported)) => {
                 self.to_read.clear();
                 self.set_aside.clear();
@@ -81,14 +81,14 @@ impl Reconciler {
         notes
     }
 
-    /// It answers. That alone does not end a failure: the step that failed still has to be done.
+    /// The scale answered. That alone does not clear a failure: the failed step still has to succeed.
     fn greeted(&mut self, status: &LabelScaleStatus, clock_is_off: bool, now: Duration) -> Vec<Note> {
         let is_met_again = self.greeted.replace(now).is_none();
         self.clock_is_off |= clock_is_off;
         let known = &self.known;
         let certain = || known.items.iter().filter(|(_, digest)| digest.is_some()).map(|(plu, _)| *plu);
         match status.items {
-            // Somebody has emptied or exchanged it: it is emptied again, because what lies there is not ours.
+            // It was emptied or swapped. Clear it, because its contents are not ours.
             Some(count) if known.begun && (count < certain().count() || count > known.items.len()) => {
                 return vec![Note::Strange];
             }
@@ -156,7 +156,7 @@ impl Reconciler {
         }
     }
 
-    /// Of the article that should lie at this number.
+    /// The digest of the desired article at this PLU.
     fn digest_of(&self, plu: u32) -> Option<Digest> {
         self.wanted.as_ref().and_then(|wanted| wanted.items.get(&plu)).map(|article| article.digest)
     }
@@ -189,7 +189,7 @@ impl Reconciler {
         if unknown.is_empty() {
             return Vec::new();
         }
-        // Where one differs others may: another device may stand there, or somebody worked at it.
+        // If one article differs, others may too: the device may have been swapped or edited by hand.
         self.to_read.extend(self.known.items.keys());
         vec![Note::Unknown(unknown)]
     }
@@ -204,7 +204,7 @@ impl Reconciler {
     }
 }
 
-/// What an unimportant step tells about the line.
+/// For an optional step, only a lost connection counts as a failure.
 fn lost_line(outcome: Outcome) -> Option<LabelScaleError> {
     match outcome {
         Outcome::Failed(error @ (LabelScaleError::Offline { .. } | LabelScaleError::NoAnswer)) => Some(error),
@@ -212,7 +212,7 @@ fn lost_line(outcome: Outcome) -> Option<LabelScaleError> {
     }
 }
 
-/// The first thing that is not as it should be.
+/// Describe the first field that differs.
 fn difference(kept: &ScaleItem, found: Option<&ScaleItem>) -> String {
     let plu = kept.plu;
     let Some(found) = found else { return format!("PLU {plu}: it is not there") };

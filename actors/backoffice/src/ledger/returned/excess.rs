@@ -1,4 +1,4 @@
-//! More came back of a line than was sold: the sentence that names the sale and every return.
+//! The incident for a line returned in excess. Its text names the sale and every return.
 
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -11,10 +11,10 @@ use super::super::incident::{self, RETURNED_MORE_THAN_SOLD};
 use super::Back;
 use super::fiscal::NO_LINE;
 
-/// Most returns that are named one by one; more for one line are not an accident between two tills.
+/// How many returns the text lists. More than this on one line is no accidental race between two tills.
 const NAMED_MAX: usize = 10;
 
-/// None: no more came back than was sold.
+/// `None` if the returns do not exceed the sale.
 pub(super) async fn incident(
     transaction: &DatabaseTransaction,
     sale: &Receipt,

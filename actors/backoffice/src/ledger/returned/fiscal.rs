@@ -1,7 +1,7 @@
-//! Returns that name their sale by the fiscal document: which sale that is, and which of its lines came back.
+//! Matches returns that refer to a fiscal document with their sale and its lines.
 //!
-//! The till did not know the sale, so the return has codes and no lines. Each code fills the lines of that code in
-//! their order; what does not fit goes to the last of them, where it is seen as too much.
+//! The till could not look up the sale, so the return has item codes but no line numbers. Each code fills the sold
+//! lines of that code in order. Any remainder goes to the last of them, where it shows up as an excess.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -14,10 +14,10 @@ use super::{Back, load};
 use crate::bulk::{self, Shape, VARIABLES_MAX};
 use crate::find_receipt;
 
-/// Stands for goods that the sale does not have.
+/// The line number for goods that are not in the sale.
 pub(super) const NO_LINE: i64 = 0;
 
-/// Sales and returns that met in this batch, by their uids.
+/// Returns matched with their sale in this batch, keyed by the uids of sale and return.
 pub(super) async fn pairs(
     transaction: &DatabaseTransaction,
     arrived: &HashMap<Uuid, Receipt>,
@@ -39,7 +39,7 @@ pub(super) async fn pairs(
     Ok(pairs)
 }
 
-/// The returns that came before the sales of this batch.
+/// Add the returns that arrived before their sale in this batch.
 async fn waiting(
     transaction: &DatabaseTransaction,
     arrived: &HashMap<Uuid, Receipt>,
@@ -72,7 +72,7 @@ async fn waiting(
     Ok(())
 }
 
-/// How much `receipt` brought back of which lines of `sale`, of which `already` came back before.
+/// Allocate the return `receipt` to the lines of `sale`. `already` gives each line's earlier returns.
 pub(super) fn spread(sale: &Receipt, receipt: &Receipt, already: impl Fn(i64) -> Option<Back>) -> Vec<(i64, Back)> {
     let mut spread: BTreeMap<i64, Back> = BTreeMap::new();
     for line in receipt.lines.iter().filter(|line| !line.voided) {
@@ -98,7 +98,7 @@ pub(super) fn spread(sale: &Receipt, receipt: &Receipt, already: impl Fn(i64) ->
     spread.into_iter().collect()
 }
 
-/// The money of a part of what is left.
+/// The pro rata amount for `quantity` out of `rest`.
 fn share(rest: Back, quantity: i64) -> i64 {
     if quantity >= rest.quantity {
         return rest.amount;

@@ -1,4 +1,4 @@
-//! What the receipts of a shift make, against what the shift says.
+//! Compares the sums of a shift's receipts with the totals that the shift reported.
 
 use std::collections::BTreeMap;
 
@@ -51,13 +51,13 @@ pub(super) struct Sums {
 }
 
 impl Sums {
-    /// A receipt of a kind as its row has it.
+    /// `kind` is the value of the row's `kind` column.
     pub(super) fn add(&mut self, kind: &str, receipt: &Receipt) {
         match kind {
             "sale" => self.sales.add(receipt.total),
             "return" => self.returns.add(receipt.total),
             "cancelled" => return self.cancelled.add(receipt.total),
-            // A parked receipt is in no total: its goods go on in another.
+            // A parked receipt is not counted: its goods move to another receipt.
             _ => return,
         }
         for tender in &receipt.tenders {

@@ -1,4 +1,4 @@
-//! People at the tills, for machines. What a PIN or a card says goes in and never comes out.
+//! The REST API for till operators. PINs and card codes are write-only.
 
 use actix_web::HttpResponse;
 use actix_web::web::{Json, Path, Query};
@@ -41,7 +41,7 @@ pub struct Body {
     #[serde(default)]
     pin: Option<String>,
     role: Role,
-    /// Left out, the card stays as it is; empty, it is taken away.
+    /// If omitted, the card is kept; if empty, it is removed.
     #[serde(default)]
     card: Option<String>,
 }

@@ -1,4 +1,4 @@
-//! The settings of the tills, for machines: a section of the chain, or of one store.
+//! The REST API for till settings, by section, for the chain or one store.
 
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
@@ -15,7 +15,7 @@ use crate::pages::till_settings::in_force;
 use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
 use crate::sections::{SectionKind, find};
 
-/// The parts of the address; without a store it is the chain's.
+/// Path parameters. No store means the whole chain.
 #[derive(Debug, Deserialize)]
 pub struct Place {
     section: String,
@@ -33,7 +33,7 @@ fn key(place: &Place) -> Result<SettingsKey, Refusal> {
     parsed(place).map(|(kind, store)| SettingsKey { section: kind.name.to_owned(), store })
 }
 
-/// What was published, by key.
+/// The keys of published sections.
 pub async fn list(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> Answer {
     let after = Some(asked.after.as_str()).filter(|after| !after.is_empty());
     let keys = browse::till_settings(&page.reader, after, browse::PAGE_ROWS_MAX).await.map_err(failed)?;
@@ -41,7 +41,7 @@ pub async fn list(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> 
     Ok(HttpResponse::Ok().json(json!({ "keys": keys, "next_after": next })))
 }
 
-/// What applies there: its own section, or the chain's, or the built-in one. It can be put back as it is.
+/// The effective section: the store's, else the chain's, else the built-in one. It can be PUT back unchanged.
 pub async fn show(page: Page<ViewCatalogue, Catalogue>, place: Path<Place>) -> Answer {
     let (kind, store) = parsed(&place)?;
     let (value, _) = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;

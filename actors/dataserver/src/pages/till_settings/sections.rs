@@ -1,4 +1,4 @@
-//! The sections as forms: which fields each has, and how its JSON lies in them.
+//! The form of each section: its fields, and conversion to and from the section's JSON.
 
 use domain::item;
 use domain::rights::Right;
@@ -11,11 +11,11 @@ use web::texts::Words;
 use crate::import;
 use crate::pages::edit::{choices, field};
 
-/// The roles of people at the tills, by their names in JSON.
+/// Operator roles with their JSON names.
 pub const ROLES: [(Role, &str); 3] =
     [(Role::Cashier, "cashier"), (Role::SeniorCashier, "senior_cashier"), (Role::StoreAdmin, "store_admin")];
 
-/// What a section is called, and what it is about.
+/// A section's title and description.
 pub fn title(words: &Words, section: &str) -> (String, String) {
     let key = format!("section-{}", section.replace('_', "-"));
     (words.say(&key), words.say(&format!("{key}-about")))
@@ -73,7 +73,7 @@ fn role(words: &Words, role: &str) -> Vec<Field> {
     fields.map(of_role).into()
 }
 
-/// The JSON of a section as its form has it.
+/// Convert a section's JSON to form values.
 pub fn to_form(section: &str, value: &Value) -> Value {
     match section {
         "roles" => {
@@ -97,10 +97,10 @@ pub fn to_form(section: &str, value: &Value) -> Value {
     }
 }
 
-/// What a form says, as the JSON of its section; or a sentence.
+/// Convert form values to the section's JSON. The error is a translated message.
 pub fn from_form(words: &Words, section: &str, form: Map<String, Value>) -> Result<Value, String> {
     match section {
-        // A role that is as it is built in stays built in, and gets the rights that later versions bring.
+        // A role equal to its built-in default is not stored, so it gains the rights that later versions add.
         "roles" => {
             let mut roles = Map::new();
             for (role, name) in ROLES {
@@ -159,7 +159,7 @@ mod tests {
             let filled = fill(&fields, &to_form(kind.name, &kind.defaults()));
             let back = from_form(&words, kind.name, read(&words, &fields, &filled).unwrap()).unwrap();
             assert_eq!(back, kind.defaults(), "{} in {language:?}", kind.name);
-            // What has no text is shown by its key.
+            // A missing text would show as its lower-case key.
             let (title, about) = title(&words, kind.name);
             let mut shown = fields.iter().map(|field| &field.label).chain([&title, &about]);
             assert!(shown.all(|text| text.contains(char::is_uppercase)), "{} in {language:?}", kind.name);

@@ -1,4 +1,4 @@
-//! What time brings: points become active, lots expire, holds time out. A little each second, so that nobody waits.
+//! Timed work: activating points, expiring lots and holds. It runs in small steps so as not to delay requests.
 
 use domain::ledger::transfer::{Day, Slice, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
@@ -7,13 +7,12 @@ use super::Root;
 use crate::machine::subordinate::movement;
 use crate::machine::{Now, derived};
 
-/// Most accounts that one turn looks at, lots that it moves, and holds that it ends: a turn keeps others waiting for a
-/// few milliseconds at most.
+/// Limits per turn on accounts scanned, lots moved and holds expired. They keep a turn to a few milliseconds.
 const ACCOUNTS_PER_TURN: u32 = 20_000;
 const LOTS_PER_TURN: usize = 2_000;
 const DUE_MAX: usize = 1_024;
 
-/// One pass over all accounts, for a day.
+/// The daily pass over all accounts.
 #[derive(Debug, Default)]
 pub(super) struct Pass {
     /// The day for which it is done, or being done.
@@ -55,7 +54,7 @@ impl Root {
         true
     }
 
-    /// Return how many lots moved.
+    /// Activate or expire the account's due lots, and return how many moved.
     fn day_of(&mut self, account: AccountId, now: Now) -> usize {
         let today = now.moment.day;
         if account.kind() == Some(AccountKind::BonusPending) {
@@ -75,7 +74,7 @@ impl Root {
         if self.move_slices(account, breakage, TransferCode::LotExpire, expired, now) { lots } else { 0 }
     }
 
-    /// What a store returned after its day expires or becomes active as well.
+    /// Also expire or activate lots that a store returned after the daily pass.
     pub(super) fn expire_now(&mut self, account: AccountId, now: Now) {
         if account.has_lots() {
             self.day_of(account, now);

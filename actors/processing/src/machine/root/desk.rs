@@ -1,5 +1,5 @@
-//! What people and programs ask of the root itself: top-ups, holds of web shops, transfers between customers,
-//! corrections by two people. Each has an operation id of the caller, so a repetition is the same operation.
+//! Operations made directly at the root: top-ups, web shop holds, transfers between customers and two-person
+//! corrections. The caller supplies the operation id, which makes them idempotent.
 
 use domain::ids::OperatorNumber;
 use domain::ledger::transfer::{Code, Day, LotTerms, PENDING, POST_PENDING, Transfer, TransferCode, VOID_PENDING};
@@ -15,14 +15,12 @@ use crate::machine::{NodeId, Now, ROOT};
 
 /// The budget of a campaign for which none was set.
 const UNLIMITED: i64 = i64::MAX / 4;
-/// Longest reason, in bytes.
 pub const REASON_BYTES_MAX: usize = 500;
 
-/// What is asked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AskedFor {
-    /// Money taken elsewhere is added to a wallet.
+    /// Credit a wallet with money that was paid elsewhere.
     TopUp {
         account: AccountId,
         amount: i64,
@@ -46,7 +44,7 @@ pub enum AskedFor {
         amount: i64,
         timeout_s: u32,
     },
-    /// None: everything that is held.
+    /// Without an amount, the whole hold is captured.
     Capture {
         hold: OperationId,
         amount: Option<i64>,
@@ -66,12 +64,12 @@ pub enum AskedFor {
         amount: i64,
         reason: String,
     },
-    /// Write off what the quarantine of a lost store holds for tills that will never report.
+    /// Stop waiting for a lost store's tills, which will never report, and release its quarantine.
     WriteOff {
         store: NodeId,
         reason: String,
     },
-    /// This store is lost.
+    /// Declare a store lost.
     Fence {
         store: NodeId,
         reason: String,
@@ -79,7 +77,7 @@ pub enum AskedFor {
 }
 
 impl AskedFor {
-    /// Whether it takes two people.
+    /// Whether a second person must approve it.
     pub fn needs_two(&self) -> bool {
         matches!(self, AskedFor::Adjust { .. } | AskedFor::WriteOff { .. } | AskedFor::Fence { .. })
     }
@@ -93,7 +91,7 @@ pub struct Asked {
     pub what: AskedFor,
 }
 
-/// What one person requested, until another has decided; it is kept.
+/// A request that needs a second person. It stays on record after the decision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
     pub operation: OperationId,
@@ -140,7 +138,6 @@ pub enum DeskError {
     NoOperation,
 }
 
-/// What was done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Done {
@@ -160,7 +157,7 @@ impl Root {
         self.requests.values()
     }
 
-    /// Do it, or keep it for a second person.
+    /// Execute the request, or queue it for a second person's approval.
     pub fn ask(&mut self, asked: &Asked, now: Now) -> Result<Done, DeskError> {
         if asked.operation.0 == 0 || asked.operation.0 & 0xF != 0 {
             return Err(DeskError::NoOperation);
@@ -267,7 +264,7 @@ impl Root {
     }
 
     fn carry_transfer(&mut self, operation: OperationId, mut transfer: Transfer, now: Now) -> Result<Done, DeskError> {
-        // Expired lots count as expired here, unlike in what stores did.
+        // Expired lots cannot be spent here, unlike in movements imported from stores.
         transfer.flags &= !domain::ledger::transfer::IMPORTED;
         let code = self.post(transfer, now);
         if !code.is_posted() {
@@ -286,7 +283,7 @@ impl Root {
         Ok(Done::Posted { operation, code, amount })
     }
 
-    /// What originates here has a second copy at the customer's home store.
+    /// Send a backup copy of a transfer made at the root to the customer's home store.
     pub(super) fn keep_copy(&mut self, posted: &Transfer) {
         if posted.flags & PENDING != 0 {
             return;
@@ -297,7 +294,7 @@ impl Root {
         let home = home.map(|customer| customer.home).filter(|home| *home != 0);
         let mut copy = posted.clone();
         if copy.flags & POST_PENDING != 0 {
-            // A movement of its own, that names the hold which it ends.
+            // A capture is copied as a standalone movement that names its hold.
             copy.flags = 0;
         }
         copy.flags |= domain::ledger::transfer::IMPORTED;
@@ -308,7 +305,7 @@ impl Root {
         }
     }
 
-    /// A known operation was checked when it was first asked: the ledger answers it.
+    /// A repeated operation skips these checks: it passed them the first time, and the ledger answers it.
     fn may_move(
         &mut self,
         account: AccountId,
@@ -341,8 +338,7 @@ impl Root {
         Ok(())
     }
 
-    /// Check that this much is free; if not, the stores that hold it are asked to return it, and the caller to come
-    /// again.
+    /// If too little is free and stores hold rights, recall the rights and tell the caller to retry.
     fn may_spend(&mut self, account: AccountId, amount: i64, line: TransferId, now: Now) -> Result<(), DeskError> {
         self.may_move(account, amount, false, line)?;
         if self.book.ledger.known(line).is_some() {
@@ -355,7 +351,7 @@ impl Root {
         Ok(())
     }
 
-    /// Make sure that the account exists that pays for a campaign's points; its limit is the budget.
+    /// Ensure that a campaign's expense account exists. Its limit is the budget.
     pub(super) fn campaign(&mut self, account: AccountId) {
         if self.book.ledger.account(account).is_none() {
             self.book.open(account, self.budget(account));
@@ -371,7 +367,7 @@ impl Root {
         self.budgets.get(&(asset, campaign)).copied()
     }
 
-    /// Most that a campaign may give. None: no limit.
+    /// `None` removes the limit.
     pub fn set_budget(&mut self, asset: u32, campaign: u32, budget: Option<i64>) {
         let key = [asset.to_be_bytes(), campaign.to_be_bytes()].concat();
         match budget {
@@ -398,8 +394,8 @@ impl Root {
         }
     }
 
-    /// Give up a store that can no longer be compared: its number is not used again. What it was granted after the
-    /// backup is not known, so the most that it could have had of every wallet is set aside.
+    /// Give up a store that can no longer sync; its number is never reused. Its grants since the backup are unknown, so
+    /// the most that it could have held of each wallet is quarantined.
     fn retire(&mut self, store: NodeId, now: Now) {
         if let Some(peer) = self.peers.get_mut(&store) {
             peer.row.retired = true;
@@ -421,7 +417,7 @@ impl Root {
     }
 }
 
-/// The movement that was asked for. None: the request itself moves nothing.
+/// The transfer for a request; `None` if the request itself moves nothing.
 pub(super) fn transfer_of(what: &AskedFor, line: TransferId, reference: u128) -> Option<Transfer> {
     let web = |asset: u32| AccountId::house(AccountKind::Redeemed, asset, 0, 0);
     let moves = |code, debit, credit, amount| movement(line, code, debit, credit, amount, reference);

@@ -1,4 +1,4 @@
-//! Rights: who gets how much, and who is asked to return them.
+//! Granting rights to stores, and recalling them.
 
 use domain::ledger::transfer::{Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
@@ -13,7 +13,7 @@ use crate::machine::{NodeId, Now, ROOT, derived};
 const WANTS_MAX: usize = 64;
 /// How long a store's request for a right is remembered while others are asked to return theirs.
 const WANT_MS: u64 = 5_000;
-/// A store that asks for an amount gets this many times as much, if it is there and not above `standing_max`.
+/// A store is granted this multiple of what it asks for, if available, up to `standing_max`.
 const GRANT_FACTOR: i64 = 2;
 
 impl Root {
@@ -51,7 +51,7 @@ impl Root {
         self.people.get(owner).is_some_and(|customer| !customer.blocked && !customer.closed)
     }
 
-    /// The whole of a wallet, wherever its rights are.
+    /// A wallet's total balance, including rights at stores and in quarantine.
     pub fn total(&self, wallet: AccountId) -> i64 {
         let of = |id: AccountId| self.book.ledger.account(id).map_or(0, |account| account.balance());
         let at = |kind: AccountKind| self.peers.keys().map(move |store| of(wallet.at(kind, *store))).sum::<i64>();
@@ -69,8 +69,8 @@ impl Root {
         if self.grant(store, wallet, amount, now) {
             return;
         }
-        // Other stores may hold it, or hold some of a customer merged into this one: they are asked, and this store is
-        // served when something comes back.
+        // Other stores may hold rights on this wallet or on one merged into it. Recall them, and serve this store when
+        // they come back.
         let Some(kind) = wallet.kind() else { return };
         let owners = self.one_person(wallet.owner()).into_iter();
         let held: Vec<(AccountId, NodeId)> = owners
@@ -95,7 +95,7 @@ impl Root {
         }
     }
 
-    /// Ask all stores but one to return their rights of a wallet. Return how much they hold together.
+    /// Recall a wallet's rights from all stores except `but`. Returns the total that they hold.
     pub fn ask_back(&mut self, wallet: AccountId, but: NodeId) -> i64 {
         let holders: Vec<(NodeId, i64)> = self.holders(wallet).filter(|(holder, _)| *holder != but).collect();
         for (store, _) in &holders {
@@ -112,7 +112,7 @@ impl Root {
         })
     }
 
-    /// Grant a right. False: there was not enough for all of it.
+    /// Grant a right. Returns false unless the full amount is covered.
     fn grant(&mut self, store: NodeId, wallet: AccountId, amount: i64, now: Now) -> bool {
         if !self.may_grant(store) || !self.open_wallet(wallet) {
             return false;
@@ -141,7 +141,7 @@ impl Root {
     }
 
     pub(super) fn serve_wants(&mut self, wallet: AccountId, now: Now) {
-        // Blocked since the store asked: it gets nothing.
+        // Grant nothing if the customer was blocked after the store asked.
         let Some(wants) = self.wants.remove(&wallet).filter(|_| self.is_active(wallet.owner())) else { return };
         let mut left = Vec::new();
         for want in wants {
@@ -157,7 +157,7 @@ impl Root {
         }
     }
 
-    /// A grant that the root had lost: its wallet may not have been refilled yet.
+    /// Replay a grant that was lost in a restore. The credits that funded it may not have been replayed yet.
     pub(super) fn grant_again(&mut self, transfer: Transfer, now: Now) {
         let wallet = transfer.debit;
         if self.book.ledger.known(transfer.id).is_some_and(|known| known.is_posted()) {

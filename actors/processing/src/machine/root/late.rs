@@ -1,4 +1,4 @@
-//! What comes to light after its right was fenced, and what is owed because of it: no wallet ever goes below zero.
+//! Operations reported after their right was fenced. Any shortfall becomes a debt: a wallet never goes below zero.
 
 use domain::ledger::transfer::{BALANCING, Code, Slice, Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
@@ -9,9 +9,9 @@ use crate::machine::log::Document;
 use crate::machine::subordinate::{Mutant, movement};
 use crate::machine::{NodeId, Now, derived, first_of};
 
-/// The part that is taken from what is free, when the first source does not have enough.
+/// The operation's line for the part taken from the free balance, when the quarantine is not enough.
 const FREE: u8 = 4;
-/// The part that nobody has: owed.
+/// The operation's line for the uncovered part, which becomes a debt.
 const OWED: u8 = 5;
 
 impl Root {
@@ -25,7 +25,7 @@ impl Root {
         }
     }
 
-    /// Everything is reported: what is left of the quarantine is the customers' again.
+    /// The store has reported everything: release the rest of its quarantine to the customers.
     pub(super) fn recovered(&mut self, store: NodeId, now: Now) {
         let inc = self.peers.get(&store).map_or(0, |peer| peer.row.inc);
         for account in self.rights(AccountKind::Quarantine, store) {
@@ -77,7 +77,7 @@ impl Root {
         now: Now,
     ) {
         let operation = document.operation;
-        // The operation's own number for the first source, unless it was refused under it before.
+        // The first part uses the transfer's own id, unless that id was already refused.
         let own = match self.book.ledger.known(transfer.id) {
             Some(known) if !known.is_posted() => TransferId(transfer.id.operation().0 | 3),
             _ => transfer.id,
@@ -180,11 +180,10 @@ impl Root {
         part
     }
 
-    /// Whatever comes in first pays what is owed: for a lost store's operations, and for rights that were granted
-    /// again.
+    /// Incoming funds first repay debts left by a lost store's operations and by replayed grants.
     pub(super) fn settle_shortfall(&mut self, wallet: AccountId, now: Now) {
         let kinds = [(AccountKind::Suspense, b"suspense"), (AccountKind::Debt, b"debt    ")];
-        // While stores report, merges are not certain: one that was heard may have been undone later.
+        // Ignore merges during recovery: one that a store has reported may have been undone later.
         let debtors = if self.meta.recovering { vec![wallet.owner()] } else { self.one_person(wallet.owner()) };
         for ((kind, word), debtor) in debtors.into_iter().flat_map(|debtor| kinds.map(|kind| (kind, debtor))) {
             let owed_to = AccountId::house(kind, wallet.asset(), 0, debtor);
@@ -202,8 +201,8 @@ impl Root {
         }
     }
 
-    /// The wallet from which the debtor pays. What another customer gives for this has copies, like everything that
-    /// moves between customers: otherwise a restored root would give it to both.
+    /// The debtor's own wallet, funded from `wallet` if that is another customer's. Like every transfer between
+    /// customers this gets a backup copy, or a restored root would give the money to both.
     fn gives_to(
         &mut self,
         debtor: u64,
@@ -225,7 +224,7 @@ impl Root {
         Some(own)
     }
 
-    /// Movements of an unknown customer: kept in suspense, and people are told.
+    /// Post an unknown customer's movement to a suspense account and raise an alert.
     pub(super) fn unknown_customer(
         &mut self,
         store: NodeId,

@@ -1,7 +1,7 @@
-//! What people and programs look up: wallets with all their parts, customers by name, open holds, rights by store,
-//! budgets; and the earlier answer to an operation, whatever has become of its customer since.
+//! Queries on the root: wallet details, customer search, open holds, rights by store, budgets, and the original answer
+//! to a repeated operation.
 //!
-//! Must never: change the books. (A mark of time is written.)
+//! Must never: change the book, except for writing the time mark.
 
 use std::collections::BTreeMap;
 
@@ -16,8 +16,7 @@ use crate::machine::book::{log_key, space};
 use crate::machine::customer::{Customer, pending_of};
 use crate::machine::{NodeId, Now, ROOT};
 
-/// The key of the time mark: in the root's log to itself, for the root is not a store. One row; its history is in
-/// blocks.
+/// The key of the time mark. It uses the root's own log, which is otherwise empty. Earlier values are in the blocks.
 pub(crate) fn time_key() -> [u8; 12] {
     log_key(ROOT, 0)
 }
@@ -30,7 +29,7 @@ pub struct WalletNow {
     pub asset: u32,
     /// How far it may go below zero.
     pub limit: i64,
-    /// All of it that is active: here, at stores, and set aside.
+    /// The active total: at the root, at stores and in quarantine.
     pub balance: i64,
     /// What can be spent here now.
     pub free: i64,
@@ -39,8 +38,7 @@ pub struct WalletNow {
     pub quarantined: Vec<(NodeId, i64)>,
     /// Points that are not active yet.
     pub pending: i64,
-    /// Spent without a right at a store that was lost, or spent before goods came back: whatever comes in pays it
-    /// first.
+    /// Spent without a right at a lost store, or spent before its goods were returned. Incoming funds repay it first.
     pub owed: i64,
     pub lots: Vec<LotNow>,
 }
@@ -50,7 +48,7 @@ pub struct WalletNow {
 pub struct LotNow {
     pub slice: Slice,
     pub held: i64,
-    /// The store that may spend it; none: it is here.
+    /// The store that may spend it; `None` if it is at the root.
     pub store: Option<NodeId>,
     pub pending: bool,
 }
@@ -73,7 +71,7 @@ impl WalletNow {
     }
 }
 
-/// A hold that is open at the root: of a web shop, an app.
+/// An open hold placed by a web shop or an app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OpenHold {
     pub id: TransferId,
@@ -87,7 +85,7 @@ pub struct OpenHold {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Lease {
     pub store: NodeId,
-    /// Of a lost incarnation.
+    /// The rights belonged to a fenced incarnation.
     pub quarantined: bool,
     pub wallet: AccountKind,
     pub asset: u32,
@@ -104,7 +102,7 @@ pub struct BudgetNow {
     pub given: i64,
 }
 
-/// Accounts of one kind, and credits less debits of all of them.
+/// The number and total balance of the accounts of one kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Sum {
     pub accounts: u64,
@@ -112,7 +110,6 @@ pub struct Sum {
 }
 
 impl Root {
-    /// The wallets of a customer.
     pub fn wallets_now(&self, owner: u64, day: Day) -> Vec<WalletNow> {
         let Some(customer) = self.people.get(owner) else { return Vec::new() };
         let held = customer.wallets.iter();
@@ -156,8 +153,8 @@ impl Root {
         }
     }
 
-    /// Everything ever posted to a wallet, its pending twin and its rights, debits and credits together: a reader that
-    /// goes back through the book is at the beginning once it has met all of it.
+    /// All debits plus credits ever posted to a wallet, its pending account and its rights. A backward scan of the book
+    /// can stop once it has seen this much.
     pub fn turnover(&self, wallet: AccountId) -> i128 {
         let of = |id: AccountId| {
             let account = self.book.ledger.account(id);
@@ -168,7 +165,7 @@ impl Root {
         rights.sum::<i128>() + of(wallet) + pending_of(wallet).map_or(0, of)
     }
 
-    /// Customers whose name contains `text`, among the `scan_max` from `from` on; and where to continue.
+    /// Scan up to `scan_max` customers from `from` for names containing `text`. Also returns where to continue.
     pub fn named(&self, text: &str, from: u64, scan_max: usize, max: usize) -> (Vec<Customer>, Option<u64>) {
         let text = text.to_lowercase();
         self.scan(from, scan_max, max, |customer| customer.name.to_lowercase().contains(&text))
@@ -202,14 +199,14 @@ impl Root {
         owners.iter().filter_map(|owner| self.people.get(*owner).cloned()).collect()
     }
 
-    /// Those of the `scan_max` newest customers who are more than a gift card, newest first.
+    /// Scan the `scan_max` newest customers, newest first, skipping gift cards.
     pub fn newest(&self, scan_max: usize, max: usize) -> Vec<Customer> {
         let last = self.people.by_owner.values().rev().take(scan_max);
         last.filter(|customer| !customer.is_gift_card()).take(max).cloned().collect()
     }
 
-    /// Customers in the order of their numbers who have a card or phone and are more than a gift card, among the
-    /// `scan_max` from `from` on; and where to continue.
+    /// Scan up to `scan_max` customers from `from`, skipping gift cards and those with no card or phone. Also returns
+    /// where to continue.
     pub fn in_order(&self, from: u64, scan_max: usize, max: usize) -> (Vec<Customer>, Option<u64>) {
         self.scan(from, scan_max, max, |customer| !customer.cards.is_empty() && !customer.is_gift_card())
     }
@@ -240,7 +237,7 @@ impl Root {
         sums
     }
 
-    /// Those that time out first come first, those that never do last; at most `max`.
+    /// Up to `max` holds, ordered by expiry, with those that never expire last.
     pub fn open_holds(&self, max: usize, now: Now) -> Vec<OpenHold> {
         let accounts = self.book.ledger.accounts().filter(|(_, account)| account.debits_pending > 0);
         let holds = accounts.flat_map(|(_, account)| self.book.ledger.holds(account.id));
@@ -304,8 +301,8 @@ impl Root {
         self.stores.get(name).copied()
     }
 
-    /// The earlier answer to this operation, from the book alone, so that a repetition gets the same answer even if the
-    /// customer was blocked since. None: there was none, or the ordinary way answers as well.
+    /// The original answer to a repeated operation, even if the customer has been blocked since. `None` if the
+    /// operation is new, or if [`Root::ask`] handles its repeat correctly.
     pub fn answered(&mut self, asked: &Asked, now: Now) -> Option<Result<Done, DeskError>> {
         let line = asked.operation.line(1);
         let known = *self.book.ledger.known(line)?;
@@ -320,7 +317,7 @@ impl Root {
             };
             return Some(Err(DeskError::Refused(code)));
         }
-        // It is known, so nothing is posted.
+        // The ledger knows the id, so this posts nothing.
         let code = self.post(again, now);
         Some(match code.is_posted() {
             true => Ok(Done::Posted { operation: asked.operation, code, amount: known.amount }),
@@ -328,7 +325,7 @@ impl Root {
         })
     }
 
-    /// Write down the wall-clock time: blocks have none, and statements are asked for by it.
+    /// Record the wall-clock time. Blocks do not carry it, and statements are queried by it.
     pub fn mark_time(&mut self, now: Now) {
         self.book.put(space::UP, &time_key(), &now.wall_ms);
     }

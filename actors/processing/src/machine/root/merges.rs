@@ -1,9 +1,8 @@
-//! Two customers that are one: merged by people, opened by a store that could not ask, or found out after a restore.
+//! Merges customers: on request, after an offline store created a duplicate, or when a restore reveals a lost merge.
 //!
-//! Cards and what is free of the wallets move at once; what stores hold follows when it comes back. A restored root
-//! must not give the same money twice, to the customer who had it and to the one who got it. So every store is told
-//! what moved between customers before it gets a right that the move may have paid for: a store that returns the right
-//! also returns the move.
+//! Cards and free balances move at once; rights at stores follow when they are returned. A restored root must not give
+//! the same money to both the old and the new owner. So a store gets a copy of each transfer between customers before
+//! any right that the transfer may have funded: if it reports the right, it also reports the transfer.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,9 +21,9 @@ use crate::machine::{NodeId, Now, derived};
 
 /// Days in which a merge can be undone.
 pub const UNMERGE_DAYS: Day = 30;
-/// Most arrivals from other customers that are kept for one wallet, while no store has confirmed its copy of them.
+/// Limit per wallet on incoming transfers that are kept until a store confirms its copy.
 const ARRIVALS_MAX: usize = 1_000;
-/// Most merged customers that are looked at together with the one that they are now.
+/// How many merged customers are considered together with the surviving one.
 const MERGED_MAX: usize = 64;
 
 /// What a merge did, so that it can be undone.
@@ -46,7 +45,7 @@ pub struct Moved {
     pub lots: Vec<Slice>,
 }
 
-/// What came from another customer, and which stores were sent it as their second copy, at which place of their log.
+/// A transfer from another customer, and the down-log position of its copy at each store that was sent one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Arrival {
     transfer: Transfer,
@@ -58,7 +57,7 @@ impl Root {
         self.merges.values()
     }
 
-    /// Make two customers one: what is free moves now, what stores hold moves when it comes back.
+    /// Merge two customers. Free balances move now; rights at stores move when they are returned.
     pub fn merge_customers(&mut self, from: u64, into: u64, now: Now) -> Result<u64, PeopleError> {
         if self.meta.recovering {
             return Err(PeopleError::Recovering);
@@ -81,7 +80,7 @@ impl Root {
         Ok(self.absorb(from, into, now))
     }
 
-    /// Make them two customers again: cards and what is left of the moved lots go back.
+    /// Undo a merge: the cards and the remainder of the moved lots go back.
     pub fn unmerge(&mut self, number: u64, now: Now) -> Result<(), PeopleError> {
         if self.meta.recovering {
             return Err(PeopleError::Recovering);
@@ -108,7 +107,7 @@ impl Root {
         Ok(())
     }
 
-    /// Everything of one customer becomes another's. Return the number of the merge.
+    /// Move everything from one customer to another, and return the merge's number.
     fn absorb(&mut self, from: u64, into: u64, now: Now) -> u64 {
         let mut source = self.people.by_owner[&from].clone();
         let mut target = self.people.by_owner[&into].clone();
@@ -131,8 +130,7 @@ impl Root {
         number
     }
 
-    /// Every store that knows who loses cards first hears who has them now: no store can return the one without the
-    /// other.
+    /// Tell stores about the cards' new owner first, so that none can report the loss of a card without its new owner.
     fn hand_over(&mut self, loser: Customer, mut taker: Customer) {
         for store in self.knows.get(&loser.owner).cloned().unwrap_or_default() {
             self.keep_known(taker.owner, store);
@@ -164,14 +162,14 @@ impl Root {
         self.merges.insert(number, merge);
     }
 
-    /// The merge by which the customer is another's now.
+    /// The active merge of this customer into another.
     fn merge_of(&self, owner: u64) -> Option<(u64, Merge)> {
         let of_owner = self.merges.iter().rev().find(|(_, merge)| merge.from == owner && !merge.undone);
         of_owner.map(|(number, merge)| (*number, merge.clone()))
     }
 
-    /// Move what is on a merged customer's wallet to the other one. Not while stores report: earlier moves come back
-    /// then, and must find what they moved.
+    /// Move a merged customer's funds to the surviving customer. Not during recovery, when earlier moves are replayed
+    /// and need their funds in place.
     pub(super) fn forward(&mut self, wallet: AccountId, now: Now) {
         let owner = wallet.owner();
         let into = self.resolve(owner);
@@ -190,8 +188,8 @@ impl Root {
         }
     }
 
-    /// All stores have reported, and merges are certain: what stayed with merged customers moves on, and their debts
-    /// are paid.
+    /// Once recovery ends and merges are certain, forward the remaining funds of merged customers and settle their
+    /// debts.
     pub(super) fn unite(&mut self, now: Now) {
         let merged: Vec<u64> = self.people.merged.values().flatten().copied().collect();
         for wallet in merged.into_iter().flat_map(|owner| self.wallets_of(owner)).collect::<Vec<_>>() {
@@ -206,7 +204,7 @@ impl Root {
         }
     }
 
-    /// Move what is free: all of it, or what is still there of the named lots or of the amount.
+    /// Move the free balance: all of it, or what remains of the lots or amount in `only`.
     fn move_wallet(
         &mut self,
         from: AccountId,
@@ -253,10 +251,10 @@ impl Root {
         Some(Moved { from, to, amount, lots })
     }
 
-    // What was moved between customers, and who has a copy of it.
+    // Backup copies of transfers between customers.
 
-    /// Something came from another customer: until one store has confirmed its copy of this, no store gets a right of
-    /// the wallet before it has a copy. A restored root hears that store before it grants any right.
+    /// Record a transfer from another customer. Until one store confirms its copy, every store gets a copy before any
+    /// right on the wallet. A restored root hears from that store before it grants anything.
     pub(super) fn arrived(&mut self, copy: Transfer, told: Option<(NodeId, u64)>) {
         let wallet = copy.credit;
         let mut arrivals = self.unconfirmed(wallet);
@@ -303,7 +301,7 @@ impl Root {
         }
     }
 
-    // What stores know of it: newcomers, and what a restored root has lost.
+    // Customers learned from stores: registered offline, or lost in a restore of the root.
 
     /// A store that was offline opened a customer. Other stores may have opened the same one before.
     pub(super) fn opened_by_store(&mut self, store: NodeId, mut customer: Customer, now: Now) {
@@ -325,8 +323,7 @@ impl Root {
         }
     }
 
-    /// A customer that a store opened for a number unknown to it, and the root's customer with that number, are the
-    /// same.
+    /// If a store created a provisional customer for a number that the root already knows, merge the two.
     fn one_of_a_number(&mut self, customer: &Customer, now: Now) {
         for card in &customer.cards {
             let by_store = provisional(&card.number);
@@ -340,7 +337,7 @@ impl Root {
         }
     }
 
-    /// A customer whom the root had told stores about before it was restored.
+    /// Recover a customer record that the root sent to stores before it was restored.
     pub(super) fn relearn_customer(&mut self, customer: Customer, store: NodeId, now: Now) {
         let before = self.people.get(customer.owner).cloned();
         if before.as_ref().is_none_or(|known| known.version < customer.version) {
@@ -361,7 +358,7 @@ impl Root {
         self.keep_known(customer.owner, store);
     }
 
-    /// Whether the customer was merged into another, or is its own again.
+    /// Recover a merge of this customer, or its undoing.
     fn relearn_merge(&mut self, before: Option<&Customer>, customer: &Customer, now: Now) {
         match (self.merge_of(customer.owner), customer.forward) {
             (Some((number, merge)), None) => self.put_merge(number, Merge { undone: true, ..merge }),
@@ -390,7 +387,7 @@ impl Root {
         }
     }
 
-    /// A customer and all who were merged into it: each pays for the others, and what stores hold of them is its own.
+    /// A customer and all those merged into it. They share debts and the rights held at stores.
     pub(super) fn one_person(&self, owner: u64) -> Vec<u64> {
         let mut owners = vec![owner];
         let mut at = 0;

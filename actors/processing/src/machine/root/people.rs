@@ -1,4 +1,4 @@
-//! Customers at the root, the only writer of their data: cards, blocks, tiers. Stores are told.
+//! Customer data: cards, blocks and tiers. Only the root changes it, and notifies the stores.
 
 use domain::ledger::transfer::{Day, Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
@@ -67,7 +67,7 @@ impl Root {
 
     /// Open a new customer, and give it its owner number.
     pub fn open_customer(&mut self, mut customer: Customer) -> Result<u64, PeopleError> {
-        // Stores may know customers whose numbers the root has forgotten: those must not be given again.
+        // Stores may know owner numbers that the root lost in the restore. They must not be assigned again.
         if self.meta.recovering {
             return Err(PeopleError::Recovering);
         }
@@ -82,7 +82,7 @@ impl Root {
         Ok(owner)
     }
 
-    /// Change a customer's data. The version is counted here.
+    /// Change a customer's data and increment its version.
     pub fn update_customer(&mut self, owner: u64, change: impl FnOnce(&mut Customer)) -> Result<(), PeopleError> {
         let mut customer = self.people.get(owner).ok_or(PeopleError::Unknown(owner))?.clone();
         if customer.forward.is_some() {
@@ -104,7 +104,7 @@ impl Root {
         })
     }
 
-    /// Set a tier that the customer's purchases have earned. False: it is the same, or there is no such customer.
+    /// Set the tier earned by purchases. Returns false if it is unchanged or the customer is unknown.
     pub fn set_tier(&mut self, owner: u64, tier: &str, day: Day) -> bool {
         let changes = self.people.get(owner).is_some_and(|customer| customer.tier != tier);
         changes
@@ -116,7 +116,7 @@ impl Root {
                 .is_ok()
     }
 
-    /// What a block cannot stop: how much each store may still spend of its rights until it hears of the block.
+    /// How much each store can still spend before it learns that the customer is blocked.
     pub fn exposure(&self, owner: u64) -> Vec<(NodeId, AccountId, i64)> {
         let Some(customer) = self.people.get(owner) else { return Vec::new() };
         let accounts = customer.wallets.iter().map(|held| customer.account(held.wallet, held.asset));
@@ -145,7 +145,7 @@ impl Root {
         Ok(())
     }
 
-    /// Keep it, and tell the stores that know the customer.
+    /// Save a new version of the customer and send it to the stores that know the customer.
     pub(super) fn change(&mut self, mut customer: Customer) {
         customer.version += 1;
         self.keep(&customer);
@@ -192,7 +192,7 @@ impl Root {
         self.knows.entry(owner).or_default().insert(store);
     }
 
-    /// Tell a store that was out of touch while the root was restored about all its customers again.
+    /// Resend all its customers to a store that was out of sync after the root's restore.
     pub(super) fn retell(&mut self, store: NodeId) {
         let known = self.knows.iter().filter(|(_, stores)| stores.contains(&store)).map(|(owner, _)| *owner);
         for owner in known.collect::<Vec<_>>() {
@@ -264,7 +264,7 @@ impl Root {
         self.stores.iter().map(|(name, store)| (name.as_str(), *store))
     }
 
-    /// Make a store known, perhaps before it first speaks. A new one has nothing to give back.
+    /// Register a store, possibly before its first message. A new store has nothing to report, so it counts as synced.
     pub fn add_store(&mut self, store: NodeId) {
         let row = super::PeerRow { synced: self.meta.epoch, ..super::PeerRow::default() };
         self.peers.entry(store).or_insert(Peer { row, ..Peer::default() });

@@ -15,7 +15,7 @@ use crate::machine::{NodeId, Now};
 pub(super) const PARTS_LAST: u8 = 6;
 
 impl Root {
-    /// Take a message of a store. The shell has checked that it is from this store.
+    /// Handle a store's message. The shell has authenticated the sender.
     pub fn on_store(&mut self, message: ToRoot, now: Now) -> Vec<Out> {
         let store = message.from;
         self.say_epoch(now);
@@ -58,8 +58,8 @@ impl Root {
         }
     }
 
-    /// Whether the store refers to entries of this epoch that are not here. However late a message comes, the store
-    /// knows nothing that the root has not said, unless the root has lost it.
+    /// Whether the store refers to entries of this epoch that the root lacks. A delayed message cannot cause that; only
+    /// data loss at the root can.
     fn has_lost(&self, store: NodeId, say: &Say) -> bool {
         let row = &self.peers[&store].row;
         let (epoch, inc, down_next, up_next) = match say {
@@ -95,13 +95,13 @@ impl Root {
         self.merge(store, sync.ups, sync.downs, now);
         let epoch = self.meta.epoch;
         let row = &self.peers[&store].row;
-        // What a store wrote before it heard of its fence is not waited for: it comes again once the store has heard.
+        // Do not wait for documents written before the store learned of its fence: it resends them afterwards.
         let rest_comes_later = sync.restored || sync.inc < row.inc;
         let all_here = sync.down.next <= row.down.next && (sync.up.next <= row.up.next || rest_comes_later);
         if all_here && row.synced != epoch {
             let peer = self.peers.get_mut(&store).expect("whoever compares is known");
             peer.row.synced = epoch;
-            // What was granted before the backup may be forgotten on both sides: only tills know what was done with it.
+            // Both sides may have lost track of grants made before the backup; only the tills know how they were spent.
             peer.row.doubtful = self.meta.recovering && (sync.restored || sync.unheard);
             self.put_peer(store);
             self.retell(store);
@@ -109,7 +109,7 @@ impl Root {
         }
         let row = &self.peers[&store].row;
         let caught_up = sync.up.next >= row.up.next && sync.down.next == row.down.next && sync.inc == row.inc;
-        // The store is about to hear of a fence after which nothing happened: one is enough.
+        // Fence only a store that has caught up. Otherwise an earlier fence may be on its way, and one is enough.
         if sync.restored && caught_up && row.synced == epoch {
             self.fence(store, sync.nonce, now);
         }
@@ -143,7 +143,7 @@ impl Root {
         }
     }
 
-    /// What the store has not heard yet, and how far both logs are here.
+    /// The entries that the store has not received yet, and the root's position in both logs.
     fn answer(&self, store: NodeId, from: u64, nonce: u64) -> Vec<Out> {
         let (epoch, row) = (self.meta.epoch, &self.peers[&store].row);
         let mut out = Vec::new();
@@ -194,7 +194,7 @@ impl Root {
         }
     }
 
-    /// The next document of a store.
+    /// Apply a store's next document.
     fn take(&mut self, store: NodeId, entry: Entry, now: Now) {
         let peer = self.peers.get_mut(&store).expect("whoever wrote is known");
         peer.row.up.advance(&entry);
@@ -274,7 +274,7 @@ impl Root {
         self.came_in(wallet, now);
     }
 
-    /// Whether a store moves only what it may move.
+    /// Whether this store is allowed to make the transfer.
     fn is_from(&self, store: NodeId, transfer: &Transfer) -> bool {
         use AccountKind::{Escrow, Expense, Redeemed, TenderIn};
         let own = |id: AccountId| match id.kind() {
@@ -306,8 +306,7 @@ impl Root {
         now: Now,
     ) {
         match transfer.code {
-            // I4 rules this out. If it happens, the goods are gone: the money is taken from elsewhere, and people are
-            // told.
+            // I4 rules this out. If it happens anyway the goods are gone, so handle it as a late spend.
             TransferCode::Purchase => self.late_spend(store, document, transfer, wallet, now),
             _ => self.alert(store, document.operation, format!("a movement of the store was refused: {code}"), now),
         }
@@ -334,8 +333,7 @@ impl Root {
         self.put_peer(store);
     }
 
-    /// What the root itself did and had lost: money changed hands, so it is posted, from suspense if there is no other
-    /// source.
+    /// Replay a lost transfer of the root's own. Money changed hands, so it is posted, from suspense if necessary.
     fn relearn_copy(&mut self, mut transfer: Transfer, now: Now) {
         for id in [transfer.debit, transfer.credit] {
             if id.kind().is_some_and(AccountKind::is_wallet) {
@@ -364,7 +362,7 @@ impl Root {
         }
     }
 
-    /// Its capture was lost and comes back as a movement of its own.
+    /// Void a hold whose lost capture is being replayed as a standalone movement.
     fn end_hold(&mut self, hold: TransferId, now: Now) {
         if self.book.ledger.hold(hold).is_some() {
             let id = crate::machine::derived(now, &[b"captured", &hold.0.to_le_bytes()]).line(1);

@@ -1,8 +1,8 @@
-//! A log as a store keeps it: in memory, from the point up to which the root certainly has it.
+//! A store's in-memory copy of a log. Old entries that the root certainly has are dropped.
 
 use crate::machine::log::{End, Entry};
 
-/// A log as a store keeps it: all of it since `base`, in memory.
+/// Holds all entries since `base`.
 #[derive(Debug, Default)]
 pub(super) struct Log {
     pub(super) base: End,
@@ -21,7 +21,7 @@ impl Log {
         self.entries.iter().skip(skip).take(max).cloned().collect()
     }
 
-    /// Where it would end after `seq` entries; none: no longer kept, or not there yet.
+    /// The log's end after `seq` entries; `None` if that entry was dropped or is not written yet.
     pub(super) fn end_at(&self, seq: u64) -> Option<End> {
         match seq.checked_sub(self.base.next)? {
             0 => Some(self.base),

@@ -1,4 +1,4 @@
-//! Unused rights are returned, and holds that are too old end.
+//! Returns unused rights and expires holds.
 
 use domain::ledger::transfer::{NEVER, Slice, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
@@ -35,7 +35,7 @@ impl Subordinate {
         }
     }
 
-    /// Return what may be spent of a wallet: somebody wants it elsewhere.
+    /// Return the available right on a wallet to the root.
     pub(super) fn return_right(&mut self, wallet: AccountId, now: Now) {
         let right = wallet.at(AccountKind::Escrow, self.me);
         let amount = self.book.ledger.available(right, now.moment.day);
@@ -84,7 +84,7 @@ impl Subordinate {
         self.write(document(operation, stamp, transfer), now);
     }
 
-    /// The parts of lots that would go first, so that the root takes the same.
+    /// The slices of lots that would be spent first. The document names them so that the root takes the same ones.
     pub(super) fn chosen(&self, right: AccountId, amount: i64, now: Now) -> Vec<Slice> {
         let lots = self.book.ledger.lots(right).filter(|lot| lot.is_usable(now.moment.day));
         first_of(lots.map(|lot| Slice { amount: lot.free(), ..lot.slice }), amount)

@@ -32,7 +32,7 @@ impl Subordinate {
             }
             return Ok(());
         }
-        // A question without a PIN does not count as an attempt.
+        // A request without a PIN does not count as an attempt.
         if pin.is_some() {
             self.book.put(space::LIMIT, &key, &(wrong + 1));
             self.limits.insert(key, wrong + 1);
@@ -62,8 +62,8 @@ impl Subordinate {
     }
 }
 
-/// How a card's PIN is kept. Anyone who has the book can try all PINs of four digits: only the limit of attempts
-/// protects it.
+/// The stored hash of a card's PIN. Anyone with the book can brute-force four digits: the only protection is the limit
+/// on attempts.
 pub fn pin_of(number: &str, pin: &str) -> String {
     let mut hasher = blake3::Hasher::new_derive_key("openstore card pin 1");
     hasher.update(&(number.len() as u64).to_le_bytes());

@@ -1,8 +1,7 @@
-//! A store and its root: what is said, how the two logs meet, and what a fence does.
+//! The store's side of syncing with the root: messages, merging the two logs, and fencing.
 //!
-//! The merge rule is the same on both sides: the next document is taken when its incarnation is the one here and
-//! everything that its writer had seen is here; a fence is taken when the documents before it are. So both logs have
-//! one order.
+//! Both sides merge by the same rule. A document is applied when its incarnation is current and every entry its writer
+//! had seen is applied. A fence is applied when all documents before it are. This gives the two logs one order.
 
 use domain::ledger::transfer::TransferCode;
 use domain::ledger::{AccountId, AccountKind};
@@ -13,7 +12,7 @@ use crate::machine::log::{Act, Document, End, Entry, Stamp, Told};
 use crate::machine::wire::{ENTRIES_MAX, Reply, Say, Sync, ToRoot, Who};
 use crate::machine::{Now, derived};
 
-/// Most comparisons that are remembered, for any of them may be answered with a fence; older ones are too late to be.
+/// How many sync nonces are remembered. Any of them may be answered with a fence; older ones no longer can be.
 const FENCES_ASKED_MAX: usize = 256;
 
 impl Subordinate {
@@ -21,7 +20,7 @@ impl Subordinate {
         ToRoot { from: self.me, epoch: self.meta.epoch, say }
     }
 
-    /// What has to be said now, unasked. Called when a line comes up, after a write, and once a second.
+    /// The next message to send. Called on connecting, after a write, and once a second.
     pub fn poll(&mut self) -> ToRoot {
         if !self.agreed || self.restored {
             return self.say(Say::Hello);
@@ -30,7 +29,7 @@ impl Subordinate {
         self.push(up)
     }
 
-    /// Say nothing new, and wait for news from the root.
+    /// An empty push, for long polling.
     pub fn listen(&self) -> ToRoot {
         self.push(Vec::new())
     }
@@ -40,7 +39,7 @@ impl Subordinate {
         self.say(Say::Push { epoch, inc, up, down_next, trusted: self.trusted, up_next: self.root_next })
     }
 
-    /// Ask who it is, or for a right to spend.
+    /// Ask the root for a customer or for a right.
     pub fn want(&self, who: Who) -> Option<ToRoot> {
         self.agreed.then(|| {
             let (epoch, inc, down_next) = (self.meta.epoch, self.meta.inc, self.down.end.next);
@@ -65,7 +64,7 @@ impl Subordinate {
         }
     }
 
-    /// A root of an older epoch was restored and does not know it, or is a second one: ignore it.
+    /// Ignore a root with an older epoch: it was restored without knowing it, or is a duplicate.
     fn takes_epoch(&mut self, epoch: u32) -> bool {
         if epoch < self.meta.epoch {
             tracing::error!(epoch, known = self.meta.epoch, "a root of an earlier epoch is refused");
@@ -120,7 +119,7 @@ impl Subordinate {
         vec![self.say(Say::Sync(Box::new(sync)))]
     }
 
-    /// The book may be older than what was answered from it.
+    /// Assume that the book was restored and may have lost acknowledged operations.
     pub(super) fn fear_restored(&mut self) {
         if self.policy.mutant == Some(Mutant::KeepsRights) {
             return;
@@ -130,7 +129,7 @@ impl Subordinate {
         self.trusted = false;
     }
 
-    /// The logs have diverged: what this store wrote after the part that the root certainly had loses its place.
+    /// The logs have diverged: cut the up-log back to its acknowledged part.
     fn cut_fork(&mut self) {
         let common = self.meta.acked;
         if common.next < self.up.base.next {
@@ -139,7 +138,8 @@ impl Subordinate {
         self.lose_place(common);
     }
 
-    /// What was written first stays before what waits: a customer is opened before anything is moved.
+    /// Requeue the entries after `end` ahead of those already queued, so that a customer is opened before its
+    /// movements.
     fn lose_place(&mut self, end: End) {
         let later = self.waits_no_more();
         for entry in self.up.cut(end) {
@@ -169,8 +169,7 @@ impl Subordinate {
         let mut ups =
             ups.into_iter().filter(|entry| entry.seq >= self.up.end.next).collect::<Vec<_>>().into_iter().peekable();
         let mut downs = downs.into_iter().peekable();
-        // What was written while this was on its way is not overwritten: only a store that does not agree with the root
-        // relearns.
+        // Recover own documents only while out of sync, so that a delayed reply cannot overwrite newer entries.
         let relearns = !self.agreed;
         loop {
             while downs.next_if(|entry| entry.seq < self.down.end.next).is_some() {}
@@ -180,7 +179,7 @@ impl Subordinate {
                 && entry.down_seen <= self.down.end.next
             {
                 if entry.seq > self.up.end.next {
-                    // Asked for before a fence cut this log: it is asked for again, from where the log ends now.
+                    // Requested before a fence cut the log. It will be requested again from the new end.
                     return;
                 }
                 if !self.up.end.takes(entry) {
@@ -215,11 +214,11 @@ impl Subordinate {
         }
     }
 
-    /// A document of this store that only the root still had.
+    /// Recover one of this store's documents from the root's copy.
     fn relearn(&mut self, entry: Entry, now: Now) {
         match entry.read::<Document>() {
             Ok(document) => {
-                // It no longer waits: it has its place.
+                // It is in the log now, so remove it from the queue.
                 if let Some(number) = self.waits.remove(&document.operation) {
                     self.waiting.remove(&number);
                     self.book.remove(space::WAITING, &number.to_be_bytes());
@@ -236,8 +235,8 @@ impl Subordinate {
         match told {
             Told::Grant { transfers } => self.granted(&transfers, now),
             Told::Fence { inc, up_next, tills, nonce } => {
-                // A fence from before the restore is one of the entries that were lost: the rights after it are not
-                // gone, and what was done with them is not known here.
+                // Only a fence that answers this restore ends it. An older one is just a recovered entry: rights
+                // granted after it are still live, and this store does not know how they were spent.
                 self.restored &= !self.asked_fence.contains(&nonce);
                 self.fenced(inc, up_next, tills, now);
             }
@@ -254,7 +253,7 @@ impl Subordinate {
                     self.book.put(space::GIVEN, &account.0.to_be_bytes(), &here);
                 }
             }
-            // While it does not agree with the root its log is closed: the right stays where it is.
+            // While out of sync the store cannot append to its log, so it keeps the right.
             Told::Recall { account } if self.agreed && !self.restored => self.return_right(account, now),
             Told::Recall { .. } | Told::Copy { .. } => {}
         }
@@ -270,11 +269,11 @@ impl Subordinate {
         }
     }
 
-    /// All rights of the incarnation are gone; what lost its place in the log will be sent again.
+    /// Drop all rights of the old incarnation. Documents cut from the log will be sent again.
     fn fenced(&mut self, inc: u32, up_next: u64, tills: Vec<u32>, now: Now) {
         if let Some(end) = self.up.end_at(up_next) {
             self.lose_place(end);
-            // The root has all before its fence: no later fork reaches back behind it, into another incarnation.
+            // The root has everything before the fence, so no later fork can reach into an earlier incarnation.
             self.meta.acked = end;
         }
         self.drop_rights(inc, now);
@@ -336,7 +335,7 @@ impl Subordinate {
         }
         let equal = inc == self.meta.inc && down_next == self.down.end.next;
         if !self.agreed {
-            // Only the answer to this store's own comparison counts.
+            // Only the answer to this store's latest `Sync` counts.
             let mine = self.nonce.is_some_and(|known| known == nonce);
             if !mine {
                 return Vec::new();
@@ -359,7 +358,7 @@ impl Subordinate {
         }
         self.heard_of(up_next);
         if recover && !self.meta.recover {
-            // The message that everything is reported was lost with this store's memory of it.
+            // The root never got `Recovered`, and this store has lost that document too.
             self.meta.recover = true;
             self.put_meta();
         }
@@ -376,7 +375,7 @@ impl Subordinate {
             && end.next > self.meta.acked.next
         {
             self.meta.acked = end;
-            // Not worth a commit of its own: it goes with the next one, and an older one is right too.
+            // Not worth its own commit: it goes with the next one, and a stale value is safe.
             if !self.book.is_clean() {
                 self.put_meta();
             }
@@ -384,7 +383,7 @@ impl Subordinate {
         self.forget_old();
     }
 
-    /// Forget what the root has had for long.
+    /// Drop old log entries that the root already has.
     fn forget_old(&mut self) {
         let spare = self.up.entries.len().saturating_sub(super::KEPT_MAX);
         let had = usize::try_from(self.root_next.saturating_sub(self.up.base.next)).unwrap_or(usize::MAX);
@@ -399,7 +398,7 @@ impl Subordinate {
         }
     }
 
-    /// Both logs are the same on both sides: from here on this store writes.
+    /// Both logs match on both sides, so this store may append again.
     fn agree(&mut self, up_next: u64, recover: bool, now: Now) {
         self.agreed = true;
         self.root_next = up_next;
@@ -417,7 +416,7 @@ impl Subordinate {
         self.trusted || self.policy.mutant == Some(Mutant::NoWitness)
     }
 
-    /// After every message of the root or of a till: is everything reported that has to be?
+    /// Re-evaluate whether the book can be trusted. Called after every message from the root or a till.
     pub(super) fn settle_trust(&mut self, now: Now) {
         let all_heard = self.unheard().next().is_none();
         let agreed = self.agreed && !self.restored;

@@ -1,7 +1,7 @@
-//! What tills ask and report: who is this, hold this much, give it back, this is what a closed receipt did.
+//! Requests from tills: identify a customer, authorise or release an amount, and settle a closed receipt.
 //!
-//! An approval is a hold on this store's right. A refusal that is final is written down, so that the same question gets
-//! the same answer; "not ready" is not a refusal.
+//! An approval is a hold on this store's right. A final refusal is persisted, so a repeated request gets the same
+//! answer. "Not ready" is not final.
 
 use chrono::NaiveDate;
 use domain::ledger::transfer::{
@@ -23,12 +23,12 @@ use crate::machine::log::{Act, Document, Stamp};
 use crate::machine::wire::NUMBER_BYTES_MAX;
 use crate::machine::{Now, date_of, day_of, given};
 
-/// The hold of an operation.
+/// The line of an operation's hold.
 const HELD: u8 = 1;
-/// Numbers of owners that stores give: the highest bit is set.
+/// The top bit of an owner number, set in those assigned by stores.
 pub(crate) const PROVISIONAL: u64 = 1 << 43;
 
-/// After every lost connection a till reports again what it did in this many days.
+/// After reconnecting, a till reports its operations of this many days again.
 const REMEMBERED_DAYS: Day = 14;
 
 impl Subordinate {
@@ -40,7 +40,7 @@ impl Subordinate {
         }
     }
 
-    /// Whose number it is, unless nothing may be done with it.
+    /// The owner of a number, unless it is blocked or closed.
     fn usable(&self, number: &str) -> Result<&Customer, DeclineCode> {
         let customer = self.whose(number).ok_or(DeclineCode::UnknownCard)?;
         if customer.closed {
@@ -63,7 +63,7 @@ impl Subordinate {
                 asset: held.asset,
                 earned: given.and_then(|given| Some((date_of(given.day)?, Money::from_minor(given.earned)))),
                 given: campaigns.filter_map(|(campaign, day)| Some((*campaign, date_of(*day)?))).collect(),
-                // What the root said last, and never less than what is here.
+                // The root's last figure, but at least this store's right.
                 balance: Money::from_minor(self.told.get(&account).copied().unwrap_or(0).max(here)),
                 pending: Money::from_minor(pending_of(account).and_then(|id| self.told.get(&id).copied()).unwrap_or(0)),
                 here: Money::from_minor(here),
@@ -85,7 +85,7 @@ impl Subordinate {
         }
     }
 
-    /// The wallet for which the root should be asked before this is refused, and how much is missing here.
+    /// If this store's right is too small: the wallet and the amount to ask the root for before declining.
     pub fn lacks(&self, asked: &Authorise, now: Now) -> Option<(AccountId, i64)> {
         let customer = self.whose(&asked.number)?;
         let account = customer.account(asked.wallet, asked.asset);
@@ -103,7 +103,7 @@ impl Subordinate {
         }
     }
 
-    /// Refused: why, and how much is there.
+    /// The error holds the reason and the available amount.
     fn approve(&mut self, asked: &Authorise, online: bool, now: Now) -> Result<Approval, (DeclineCode, Option<Money>)> {
         let no = |code| (code, None);
         let (operation, amount) = (operation(asked.operation), asked.amount.minor());
@@ -131,7 +131,7 @@ impl Subordinate {
         let here = self.right(account, now.moment.day);
         self.within_day(&customer, &asked.number, amount, now).map_err(no)?;
         if here == 0 || (here < amount && !asked.up_to) {
-            // Written down: the same operation stays refused.
+            // Persist the refusal, so that a repeat is refused too.
             let refused = self.hold(asked, account, 0);
             self.book.post_one(refused, now);
             let code = if online { DeclineCode::NotEnough } else { DeclineCode::NotEnoughHere };
@@ -166,7 +166,7 @@ impl Subordinate {
         }
     }
 
-    /// The same question again.
+    /// Answer a repeated request.
     fn again(&mut self, asked: &Authorise, owner: u64, online: bool, now: Now) -> Result<Approval, DeclineCode> {
         let customer = self.people.get(owner).ok_or(DeclineCode::UnknownCard)?;
         let account = customer.account(asked.wallet, asked.asset);
@@ -195,7 +195,7 @@ impl Subordinate {
         }
     }
 
-    /// Give back a hold; what was never held cannot be held any more.
+    /// Release a hold. If it does not exist yet, make sure that it can never be placed.
     pub fn release(&mut self, release: &Release, now: Now) {
         let operation = operation(release.operation);
         if operation.0 == 0 {
@@ -205,14 +205,14 @@ impl Subordinate {
         if self.book.ledger.hold(id).is_some() {
             self.book.post_one(void(operation.line(3), TransferCode::Void, id), now);
         } else if self.book.ledger.known(id).is_none() {
-            // A hold of nothing is refused, and stays refused.
+            // Post an invalid hold: its refusal uses up the id for good.
             let clearing = AccountId::house(AccountKind::Clearing, 0, self.me, 0);
             let nothing = movement(id, TransferCode::Hold, clearing, clearing, 1, 0);
             self.book.post_one(nothing, now);
         }
     }
 
-    /// What a closed receipt of a till did. Repeat: yes.
+    /// Apply the account operations of a closed receipt. Repeat: yes.
     pub fn settle(&mut self, till: u32, settled: &Settled, now: Now) {
         self.meet(till);
         for operation in settled.operations.iter().take(OPERATIONS_MAX) {
@@ -255,7 +255,7 @@ impl Subordinate {
             MovementKind::Spend => match self.capture(id, amount, now) {
                 Some(captured) => captured,
                 None => {
-                    // Approved by a book that is lost, or after its hold had ended: the goods are gone all the same.
+                    // The hold was lost with the book, or has ended. The goods were handed over anyway.
                     recovered = true;
                     let mut late = movement(moved, TransferCode::Purchase, right, redeemed, amount, reference);
                     late.slices = slices;
@@ -298,7 +298,7 @@ impl Subordinate {
         self.write(document, now);
     }
 
-    /// Take what is held, or part of it. None: nothing is held.
+    /// Capture all or part of a hold. `None` if there is no hold or it is too small.
     fn capture(&mut self, id: OperationId, amount: i64, now: Now) -> Option<Transfer> {
         let hold = self.book.ledger.hold(id.line(HELD))?;
         if amount > hold.amount {
@@ -306,7 +306,7 @@ impl Subordinate {
         }
         let capture = Transfer {
             pending: id.line(HELD),
-            // The goods are given: a hold whose time has passed meanwhile is still there.
+            // The goods were handed over, so capture the hold even if it is overdue.
             flags: POST_PENDING | IMPORTED,
             ..movement(id.line(MOVED), TransferCode::Capture, AccountId(0), AccountId(0), amount, hold.reference)
         };
@@ -319,7 +319,7 @@ impl Subordinate {
         })
     }
 
-    /// Whose account it is: as the till knew, or by the number; a number that nobody knows gets a customer of its own.
+    /// The owner given by the till, else the number's owner. An unknown number gets a provisional customer.
     fn owner_of(&mut self, what: &AccountOperation, stamp: &Stamp, now: Now) -> u64 {
         if what.owner != 0 {
             return what.owner;
@@ -343,10 +343,10 @@ impl Subordinate {
         owner
     }
 
-    /// Take what a till remembers. It counts as heard when it has reported everything and nothing of it is open.
+    /// Apply a till's report of its operations. It counts as heard once it has reported all and none is open.
     pub fn till_operations(&mut self, till: u32, told: &TillOperations, now: Now) -> OperationsTaken {
         let ignores = self.policy.mutant == Some(super::Mutant::NoWitness);
-        // No till remembers a return of rights: a store that was set back to before one would spend those rights again.
+        // Tills do not see returns of rights, so only the mark stops a rolled-back store from spending them again.
         if told.mark > self.mark() && !ignores {
             tracing::error!(
                 till,
@@ -379,15 +379,14 @@ impl Subordinate {
         OperationsTaken { keep_from: self.remembered_from(now), tell_from: None, mark: self.mark() }
     }
 
-    /// Once everything is reported, what happened before this day is in the root's book too, and no till has to
-    /// remember it.
+    /// Once all is synced, the root has everything before this day, and tills may forget it.
     fn remembered_from(&self, now: Now) -> Option<NaiveDate> {
         let all_told = self.agreed && !self.restored && !self.meta.recover && self.root_next >= self.up.end.next;
         all_told.then(|| date_of(now.moment.day - REMEMBERED_DAYS)).flatten()
     }
 }
 
-/// The owner number for a customer about whom the root could not be asked: every store gives the same one to a card.
+/// The owner number of a customer registered offline. Every store derives the same one from a card.
 pub(crate) fn provisional(number: &str) -> u64 {
     let hash = blake3::hash(number.as_bytes());
     let mut low = [0; 8];

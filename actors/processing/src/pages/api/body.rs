@@ -1,4 +1,4 @@
-//! What a program sends: a short JSON body of known fields, read before anything is done, and the key of its operation.
+//! Request bodies and idempotency keys. A body is short JSON with known fields, validated before anything is done.
 
 use actix_web::HttpRequest;
 use actix_web::web::Payload;
@@ -17,7 +17,7 @@ use crate::machine::wire::NUMBER_BYTES_MAX;
 
 /// Longest body, in bytes: two numbers, an amount and a few words.
 const BODY_BYTES_MAX: usize = 4 * 1024;
-/// A longer one is read up to here, in bytes, so that its sender hears why it is refused.
+/// An oversized body is drained up to this size, so that the client can receive the error.
 const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 const KEY_BYTES_MAX: usize = 128;
 const KEY: &str = "idempotency-key";
@@ -25,9 +25,8 @@ const KEY: &str = "idempotency-key";
 const TIMEOUT_S: u32 = 15 * 60;
 /// Longest hold, in seconds: thirty days.
 const TIMEOUT_S_MAX: u32 = 30 * 24 * 3600;
-/// Numbers of tenders are below this.
 const TENDER_MAX: u64 = 999;
-/// Bits of a UUID that say its version, and the version of those made from a name.
+/// The mask of a UUID's version bits, and their value for name-based UUIDs.
 const VERSION: (u128, u128) = (0xF << 76, 0x5 << 76);
 const VARIANT: (u128, u128) = (0x3 << 62, 0x2 << 62);
 
@@ -114,10 +113,10 @@ fn wallets<const N: usize>(
     Ok((numbers.map(|number| Of { number, wallet, asset }).into(), amount))
 }
 
-/// What the desk is asked for, with these accounts.
+/// Builds the request from the resolved accounts.
 type What = dyn Fn(&[AccountId]) -> AskedFor + Send + Sync;
 
-/// What a body means: whose wallets it is about, and what the desk is asked for with their accounts.
+/// A validated body: the wallets to resolve, and the request to make with their accounts.
 pub struct Plan {
     pub of: Vec<Of>,
     /// How much the first of them pays.
@@ -127,7 +126,7 @@ pub struct Plan {
     pub what: Box<What>,
 }
 
-/// A wallet by a number.
+/// A wallet identified by a card or phone.
 pub struct Of {
     pub number: String,
     pub wallet: Wallet,
@@ -239,7 +238,7 @@ pub async fn read<T: Body>(mut payload: Payload) -> Result<(T, u128), ApiError> 
     Ok((body, hash(&[T::NAME.as_bytes(), &same])))
 }
 
-/// The operation id for a machine's key: always the same one.
+/// Derive a stable operation id from the client's name and idempotency key.
 pub fn operation(request: &HttpRequest, machine: &str) -> Result<OperationId, ApiError> {
     let header = request.headers().get(KEY).ok_or(ApiErrorKind::KeyMissing)?;
     let key = header.as_bytes();

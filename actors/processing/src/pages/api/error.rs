@@ -1,4 +1,4 @@
-//! Why an operation of an account was not done: a code for programs, a sentence for people.
+//! Errors of the accounts API: a code for programs and a message for people.
 
 use std::fmt;
 
@@ -13,10 +13,9 @@ use crate::desk::words::{BadAmount, sentence};
 use crate::keeper::DoorError;
 use crate::machine::root::{DeskError, PeopleError};
 
-/// Seconds after which it is worth asking again.
 const RETRY_AFTER_S: &str = "1";
 
-/// Every code of the interface: never renamed, programs compare them.
+/// Clients match on these codes: never rename one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::VariantArray)]
 pub enum ApiErrorKind {
     UnknownCard,
@@ -49,7 +48,7 @@ impl ApiErrorKind {
         self.said().0
     }
 
-    /// For programs, and for people.
+    /// The code and the default message.
     fn said(self) -> (&'static str, &'static str) {
         use ApiErrorKind::*;
         match self {
@@ -100,19 +99,19 @@ pub struct ApiError {
 }
 
 impl ApiError {
-    /// The body cannot be used, for this reason.
+    /// An invalid request body.
     pub fn body(reason: impl fmt::Display) -> ApiError {
         let text = format!("The body cannot be used: {reason}.");
         ApiError { text, ..ApiErrorKind::BodyBad.into() }
     }
 
-    /// What stands in the address cannot be used, for this reason.
+    /// An invalid URL parameter.
     pub fn address(reason: impl fmt::Display) -> ApiError {
         let text = format!("The address cannot be used: {reason}.");
         ApiError { text, ..ApiErrorKind::BodyBad.into() }
     }
 
-    /// Against a rule; the key is not used up.
+    /// A broken business rule. The idempotency key is not used up.
     pub fn against(text: String) -> ApiError {
         ApiError { text, ..ApiErrorKind::OperationRefused.into() }
     }
@@ -122,7 +121,7 @@ impl ApiError {
         ApiError { text, status: StatusCode::PAYLOAD_TOO_LARGE, ..ApiErrorKind::BodyBad.into() }
     }
 
-    /// What the pages refuse as well.
+    /// Convert a refusal from code shared with the pages.
     pub fn of_refusal(refusal: &Refusal) -> ApiError {
         let (kind, status) = match refusal.status() {
             status @ StatusCode::SERVICE_UNAVAILABLE => (ApiErrorKind::Busy, status),

@@ -1,7 +1,6 @@
-//! What moves money and points: hold, capture, void, top-up, spend, transfer. Each has a key from its caller and is
-//! done once.
+//! Payment endpoints: hold, capture, void, top-up, spend and transfer. Each is idempotent by the caller's key.
 //!
-//! What stores hold is recalled, and the caller waits a little for it.
+//! If stores hold the funds, their rights are recalled and the request waits briefly.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -25,10 +24,10 @@ use crate::pages::Accounts;
 
 /// How long a caller waits for stores to return what was recalled.
 const WAITS: Duration = Duration::from_millis(1_500);
-/// At least this often it is tried again meanwhile.
+/// The longest pause between retries while waiting.
 const LOOKS_EVERY: Duration = Duration::from_millis(250);
 
-/// A customer with the number that was given, and the wallet that is meant.
+/// The wallet's account, its customer, and the card or phone that was given.
 type Found = (AccountId, Customer, String);
 
 fn resolve(root: &Root, of: &Of) -> Result<Found, ApiError> {
@@ -97,7 +96,7 @@ fn carry(root: &mut Root, wish: &Wish, again: bool, now: Now) -> Result<Done, Ap
     Ok(done)
 }
 
-/// The key first: without one the body is not looked at.
+/// The idempotency key is checked before the body is read.
 pub async fn post<B: Body>(shop: Page<UseAccounts, Accounts>, request: HttpRequest, payload: Payload) -> Answer {
     let operation = body::operation(&request, &shop.visitor.name)?;
     let (body, same) = body::read::<B>(payload).await?;

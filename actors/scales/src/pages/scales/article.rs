@@ -1,4 +1,4 @@
-//! One article of a scale: its label as it will be printed, and what the scale itself has at this number.
+//! One article of a scale: a preview of its label, and what the scale actually holds under its PLU.
 
 use actix_web::HttpResponse;
 use actix_web::http::header;
@@ -21,25 +21,25 @@ use crate::plan::Article;
 use crate::reconciler::Compared;
 use crate::requests::ReadBack;
 
-/// The weight on the scale in the picture.
+/// The weight in the label preview.
 const SHOWN_WEIGHT: Quantity = Quantity::from_thousandths(500);
 
 #[derive(Template)]
 #[template(path = "scale_article.html")]
 struct Body<'a> {
     words: &'a Words,
-    /// Of the scale.
+    /// The URL of the scale's page.
     address: String,
     plu: u32,
     table: String,
-    /// Why the scale did not say what it has.
+    /// Why the article could not be read from the scale.
     failure: Option<String>,
     asked: bool,
 }
 
 #[derive(Debug, Default, Deserialize)]
 pub struct Asked {
-    /// The scale is asked too.
+    /// Also read the article from the scale.
     #[serde(default)]
     read: bool,
 }
@@ -97,7 +97,7 @@ const FACTS: [Fact; 8] = [
     ("article-text", |_, item| item.text.clone()),
 ];
 
-/// What should be there, and beside it what is. A fact that the scale's protocol does not carry is not compared.
+/// Expected and actual values side by side. Fields that the scale's protocol does not carry are not compared.
 fn facts(words: &Words, item: &ScaleItem, compared: Option<&Compared>) -> Table {
     let mut facts = TableOf::new(words.say("article-caption"), FACTS)
         .text(words.say("column-fact"), |(fact, _)| words.say(fact))

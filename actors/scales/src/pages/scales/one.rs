@@ -1,4 +1,4 @@
-//! One scale: its state, what a person may do with it, and what is on it.
+//! The pages of one scale: its state, commands and goods.
 
 use actix_web::HttpResponse;
 use actix_web::web::{Form, Path, Query};
@@ -178,7 +178,7 @@ pub async fn goods(
     page.draw_sheet(&title(words, "goods-title", &name), PATH, &sheet)
 }
 
-/// What was sold at the scale, asked of the scale now.
+/// Sales totals, read from the scale on request.
 pub async fn totals(page: Page<OperateScales, Shelves>, name: Path<String>) -> Result<HttpResponse, Refusal> {
     let words = &page.words;
     let totals = keeper(&page, &name)?.reference().ask(Totals).await.map_err(busy(words))?;
