@@ -47,8 +47,7 @@ impl Shape {
             let replaced = self.replace.iter().map(|name| format!("{name} = excluded.{name}"));
             let sets: Vec<String> = added.chain(replaced).collect();
             let action = if sets.is_empty() { "NOTHING".to_owned() } else { format!("UPDATE SET {}", sets.join(", ")) };
-            write!(sql, " ON CONFLICT ({}) DO {action}", self.key.join(","))
-                .expect("a string takes all that is written to it");
+            write!(sql, " ON CONFLICT ({}) DO {action}", self.key.join(",")).expect("writing to a string cannot fail");
         }
         sql
     }
@@ -64,7 +63,7 @@ pub(crate) fn places(sql: &mut String, backend: DbBackend, rows: usize, width: u
             sql.push_str(if column == 0 { "" } else { "," });
             number += 1;
             if backend == DbBackend::Postgres {
-                write!(sql, "${number}").expect("a string takes all that is written to it");
+                write!(sql, "${number}").expect("writing to a string cannot fail");
             } else {
                 sql.push('?');
             }
@@ -139,6 +138,6 @@ fn kind_of(value: &Value) -> Result<(ArrayType, &'static str), DbErr> {
         Value::Bytes(_) => Ok((ArrayType::Bytes, "bytea")),
         Value::Uuid(_) => Ok((ArrayType::Uuid, "uuid")),
         Value::ChronoDate(_) => Ok((ArrayType::ChronoDate, "date")),
-        other => Err(DbErr::Type(format!("{other:?} cannot be a column of many rows"))),
+        other => Err(DbErr::Type(format!("bulk inserts do not support {other:?}"))),
     }
 }

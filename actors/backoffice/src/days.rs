@@ -114,7 +114,7 @@ pub enum CloseError {
     ShiftOpen { till: i64, day: NaiveDate },
     #[error("till {till} is still sending what it sold: try again in a moment")]
     Sending { till: i64 },
-    #[error("the database did not take it: {0}")]
+    #[error("the database write failed: {0}")]
     Database(#[from] DbErr),
 }
 

@@ -181,7 +181,7 @@ impl Handle<Look> for TradeWatch {
                 self.ports.view.send_if_modified(|seen| std::mem::replace(seen, Arc::new(now)) != *seen);
             }
             Err(error) => {
-                tracing::warn!(error = %error, "the trade could not be looked at");
+                tracing::warn!(error = %error, "the sales overview could not be refreshed");
                 self.last_error = Some(error.to_string());
             }
         }

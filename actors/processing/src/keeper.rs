@@ -153,7 +153,7 @@ impl<M: Send + 'static> Door<M> {
 
     /// Rung when there is news for a node.
     pub fn bell(&self, node: NodeId) -> Bell {
-        self.bells.lock().expect("nothing panics while it holds the bells").entry(node).or_default().clone()
+        self.bells.lock().expect("nothing panics while holding this lock").entry(node).or_default().clone()
     }
 
     /// The book itself, for reading what is committed.
@@ -374,7 +374,7 @@ impl<M: Machine + Send + 'static> Writing<M> {
     }
 
     fn answer(&self, rings: BTreeSet<NodeId>, answers: Vec<Answer>, began: Instant) {
-        let bells = self.opener.door.bells.lock().expect("nothing panics while it holds the bells");
+        let bells = self.opener.door.bells.lock().expect("nothing panics while holding this lock");
         rings.iter().filter_map(|node| bells.get(node)).for_each(Bell::ring);
         drop(bells);
         let count = answers.len() as u64;
@@ -400,7 +400,7 @@ impl<M: Machine + Send + 'static> Writing<M> {
                 return;
             }
             Some(Ok(Err(error))) => {
-                tracing::error!(%error, "the index of transfers was not written; it is tried again")
+                tracing::error!(%error, "the transfer index could not be written: retrying")
             }
             Some(Err(oneshot::error::TryRecvError::Empty)) => return,
             Some(Err(oneshot::error::TryRecvError::Closed)) | None => {}

@@ -47,7 +47,7 @@ impl Seen {
         loop {
             ear.heard().await;
             if let Err(error) = self.write(blocks.last()) {
-                tracing::warn!(%error, file = %self.file.display(), "how far the account book is could not be noted");
+                tracing::warn!(%error, file = %self.file.display(), "the last block number could not be saved");
             }
             tokio::time::sleep(EVERY).await;
         }

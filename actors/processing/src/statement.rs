@@ -32,7 +32,7 @@ pub enum StatementError {
     Door(#[from] DoorError),
     #[error("the account book could not be read")]
     Store(#[from] StoreError),
-    #[error("the wallet moves all the time just now: try again")]
+    #[error("the wallet is changing too often to be read: try again")]
     Restless,
 }
 

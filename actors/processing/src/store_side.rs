@@ -327,7 +327,7 @@ impl Actor for Feed {
                 match feed.turn().await {
                     Ok(true) => continue,
                     Ok(false) => {}
-                    Err(error) => tracing::warn!(%error, "receipts could not be looked at for accounts"),
+                    Err(error) => tracing::warn!(%error, "account operations of receipts could not be processed"),
                 }
                 tokio::time::timeout(link::bell::LOOK_EVERY, ear.heard()).await.ok();
             }

@@ -101,7 +101,7 @@ impl Turn {
 
     /// Whether this process certainly still owns the book, going by this machine's clock.
     pub fn lasts(&self) -> bool {
-        Instant::now() < *self.until.lock().expect("nothing panics while it holds the time")
+        Instant::now() < *self.until.lock().expect("nothing panics while holding this lock")
     }
 
     /// Renew it until it is lost.
@@ -111,19 +111,19 @@ impl Turn {
             let asked = Instant::now();
             match lease::renew(&self.database.writer, &self.holder, TURN_LASTS).await {
                 Ok(held) if held.contains(&self.fence) => {
-                    *self.until.lock().expect("nothing panics while it holds the time") = asked + TURN_LASTS;
+                    *self.until.lock().expect("nothing panics while holding this lock") = asked + TURN_LASTS;
                 }
                 Ok(_) => return,
-                Err(error) => tracing::warn!(%error, "the turn to keep the account book could not be renewed"),
+                Err(error) => tracing::warn!(%error, "the lease on the account book could not be renewed"),
             }
         }
     }
 
     /// Release the lease.
     pub async fn give_back(&self) {
-        *self.until.lock().expect("nothing panics while it holds the time") = Instant::now();
+        *self.until.lock().expect("nothing panics while holding this lock") = Instant::now();
         if let Err(error) = lease::release(&self.database.writer, std::slice::from_ref(&self.fence)).await {
-            tracing::warn!(%error, "the turn to keep the account book could not be given back: it expires");
+            tracing::warn!(%error, "the lease on the account book could not be released: it will expire");
         }
     }
 }

@@ -356,7 +356,7 @@ impl Handle<Turn> for ScaleKeeper {
 
 impl Handle<Do> for ScaleKeeper {
     async fn handle(&mut self, message: Do, _: &Scope<ScaleKeeper>) -> Result<(), NotDone> {
-        tracing::info!(scale = %self.settings.name, command = ?message.command, "a person asks");
+        tracing::info!(scale = %self.settings.name, command = ?message.command, "scale command received");
         let notes = match message.command {
             Command::Load => self.reconciler.load(),
             Command::WriteAll => self.reconciler.write_all(),

@@ -109,7 +109,7 @@ impl Planner {
             let head = self.ports.source.head(dataset).await?;
             if head < self.read[index] {
                 // The database was replaced by an older one.
-                tracing::warn!(dataset, head, "the dataset went back: it is read again");
+                tracing::warn!(dataset, head, "dataset version went backwards: reading it again");
                 self.read[index] = 0;
                 self.forget(dataset);
             }
@@ -171,7 +171,7 @@ impl Planner {
             _ => Ok(()),
         };
         if let Err(error) = taken {
-            tracing::error!(dataset, key, error, "a row of a dataset cannot be read: what was before stays");
+            tracing::error!(dataset, key, error, "dataset row cannot be read: keeping its previous value");
         }
     }
 
@@ -229,7 +229,7 @@ impl Actor for Planner {
 impl Handle<Look> for Planner {
     async fn handle(&mut self, _: Look, _: &Scope<Planner>) {
         if let Err(error) = self.look().await {
-            tracing::error!(%error, "what scales should have cannot be read");
+            tracing::error!(%error, "the goods for the scales cannot be read");
         }
     }
 }

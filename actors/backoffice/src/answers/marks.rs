@@ -64,7 +64,7 @@ impl TradeAnswers {
                 None
             }
             Err(error) => {
-                tracing::warn!(error = %error, "a marked unit is claimed without the node above");
+                tracing::warn!(error = %error, "marked unit claimed locally: the parent node did not answer");
                 None
             }
         }

@@ -44,7 +44,7 @@ impl Handle<ImportItems> for CataloguePublisher {
             bytes_total: rows.bytes_total(),
             ..ImportView::default()
         };
-        tracing::info!(file = %view.name, bytes = view.bytes_total, "an import begins");
+        tracing::info!(file = %view.name, bytes = view.bytes_total, "import started");
         self.ports.imports.send_replace(view.clone());
         self.import = Some(Import { rows, skip_bad: message.skip_bad, view });
         let me = scope.me::<TakeTurn>();
@@ -76,7 +76,7 @@ impl Handle<TakeTurn> for CataloguePublisher {
         }
         tracing::info!(
             file = %view.name, phase = ?view.phase, rows = view.rows, changed = view.changed, bad_rows = view.bad_rows,
-            failure = view.failure.as_deref(), "an import has ended"
+            failure = view.failure.as_deref(), "import finished"
         );
         false
     }

@@ -46,7 +46,7 @@ impl<M: Machine + Send + 'static> Opener<M> {
         };
         tokio::select! {
             () = serving => {}
-            () = keeping.keep() => panic!("another process keeps the account book by now"),
+            () = keeping.keep() => panic!("another process has taken over the account book"),
         }
     }
 }

@@ -278,7 +278,7 @@ impl Root {
             return true;
         }
         if !self.meta.recovering {
-            tracing::error!(store, epoch, known = self.meta.epoch, "a store knows a later root than this one");
+            tracing::error!(store, epoch, known = self.meta.epoch, "a store knows a later epoch: this root is stale");
             return false;
         }
         // Nothing was granted in this epoch, and stores that reported in it will report again. Do not simply take the

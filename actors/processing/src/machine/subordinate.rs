@@ -336,7 +336,10 @@ impl Subordinate {
                 let code = self.book.post_one(local.clone(), now);
                 if !code.is_posted() {
                     // Fund it from the clearing account instead, under a new id because the refusal used up the first.
-                    tracing::warn!(operation = ?document.operation, %code, "a movement did not fit this store's book");
+                    tracing::warn!(
+                        operation = ?document.operation, %code,
+                        "the store's book refused a movement: using the clearing account"
+                    );
                     local.id = TransferId(local.id.0 ^ 0xF);
                     local.debit = AccountId::house(AccountKind::Clearing, local.debit.asset(), self.me, 0);
                     if !local.credit.has_lots() {
@@ -344,7 +347,10 @@ impl Subordinate {
                     }
                     let code = self.book.post_one(local, now);
                     if !code.is_posted() {
-                        tracing::error!(operation = ?document.operation, %code, "a movement is not in this store's book");
+                        tracing::error!(
+                            operation = ?document.operation, %code,
+                            "a movement could not be posted to the store's book"
+                        );
                     }
                 }
             }

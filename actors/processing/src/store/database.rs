@@ -239,7 +239,7 @@ fn saved_row(model: account_row::Model) -> Result<Row, StoreError> {
 }
 
 fn space(number: i32) -> Result<u16, StoreError> {
-    u16::try_from(number).map_err(|_| StoreError::damaged(format!("a row of a space {number} that cannot be")))
+    u16::try_from(number).map_err(|_| StoreError::damaged(format!("a row has the invalid space {number}")))
 }
 
 fn saved_block(model: account_block::Model) -> Result<Block, StoreError> {

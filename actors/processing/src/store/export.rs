@@ -22,7 +22,7 @@ pub enum ExportError {
     File(#[from] io::Error),
     #[error("this file is not an export of an account book, or of a version that this program does not know")]
     NotAnExport,
-    #[error("the export ends after block {0}, before its end")]
+    #[error("the export is truncated after block {0}")]
     Short(u64),
     #[error("the export is damaged after block {0}")]
     Damaged(u64),

@@ -180,10 +180,7 @@ impl Index {
         let runs = match read_runs(&heads, head.number) {
             Some(runs) => runs,
             None => {
-                tracing::warn!(
-                    runs = heads.len(),
-                    "the index of transfers does not match the account book and is made again"
-                );
+                tracing::warn!(runs = heads.len(), "the transfer index does not match the account book: rebuilding it");
                 store.forget_runs().await?;
                 Vec::new()
             }

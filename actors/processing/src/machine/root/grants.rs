@@ -176,7 +176,7 @@ impl Root {
         aside.debit = AccountId::house(AccountKind::Suspense, wallet.asset(), 0, wallet.owner());
         let code = self.post(aside, now);
         if !code.is_posted() {
-            tracing::error!(%code, %wallet, "a right that was given before could not be given again");
+            tracing::error!(%code, %wallet, "a grant lost in the restore could not be replayed");
         }
         self.settle_shortfall(wallet, now);
     }

@@ -52,7 +52,7 @@ impl Root {
             return false;
         }
         if to.kind().is_some_and(AccountKind::is_wallet) && !self.open_wallet(to) {
-            tracing::error!(%from, %to, "an amount that is set aside belongs to nobody who is known");
+            tracing::error!(%from, %to, "a quarantined amount belongs to an unknown customer");
             return false;
         }
         let mut about = about.to_vec();
@@ -121,7 +121,7 @@ impl Root {
         match self.post(transfer, now) {
             Code::Created => part,
             code => {
-                tracing::error!(%code, %source, "a source of a late operation refused");
+                tracing::error!(%code, %source, "a late operation could not be charged to this account");
                 0
             }
         }

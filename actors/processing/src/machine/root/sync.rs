@@ -31,10 +31,7 @@ impl Root {
             return Vec::new();
         }
         if self.has_lost(store, &message.say) {
-            tracing::error!(
-                store,
-                "a store knows more of this root than the root itself: it was restored, and nobody declared it"
-            );
+            tracing::error!(store, "a store has entries that the root lacks: the root was restored without being told");
             self.restored();
             self.say_epoch(now);
             return self.welcome(store, now);
@@ -81,14 +78,14 @@ impl Root {
         ];
         let nonce = (crate::machine::derived(now, &about).0 >> 4) as u64 | 1;
         let epoch = self.meta.epoch;
-        let peer = self.peers.get_mut(&store).expect("whoever is welcomed is known");
+        let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.nonce = Some(nonce);
         let (up, down) = (peer.row.up, peer.row.down);
         vec![Out::Reply(Reply::Welcome { epoch, nonce, up, down_next: down.next, down_chain: down.chain })]
     }
 
     fn synchronise(&mut self, store: NodeId, sync: Sync, now: Now) -> Vec<Out> {
-        let peer = self.peers.get_mut(&store).expect("whoever compares is known");
+        let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         if peer.nonce.take() != Some(sync.nonce) {
             return Vec::new();
         }
@@ -99,7 +96,7 @@ impl Root {
         let rest_comes_later = sync.restored || sync.inc < row.inc;
         let all_here = sync.down.next <= row.down.next && (sync.up.next <= row.up.next || rest_comes_later);
         if all_here && row.synced != epoch {
-            let peer = self.peers.get_mut(&store).expect("whoever compares is known");
+            let peer = self.peers.get_mut(&store).expect("on_store registered the store");
             peer.row.synced = epoch;
             // Both sides may have lost track of grants made before the backup; only the tills know how they were spent.
             peer.row.doubtful = self.meta.recovering && (sync.restored || sync.unheard);
@@ -127,7 +124,7 @@ impl Root {
         let row = &self.peers[&store].row;
         if epoch == self.meta.epoch && inc == row.inc && row.synced == epoch {
             self.merge(store, up, Vec::new(), now);
-            let peer = self.peers.get_mut(&store).expect("whoever pushes is known");
+            let peer = self.peers.get_mut(&store).expect("on_store registered the store");
             peer.applied = peer.applied.max(down_next);
         }
         self.answer(store, down_next, 0)
@@ -181,7 +178,7 @@ impl Root {
             let told = match entry.read::<Told>() {
                 Ok(told) => told,
                 Err(error) => {
-                    tracing::error!(store, %error, "an own entry that was lost cannot be read");
+                    tracing::error!(store, %error, "a lost log entry that a store sent back cannot be read");
                     return;
                 }
             };
@@ -196,7 +193,7 @@ impl Root {
 
     /// Apply a store's next document.
     fn take(&mut self, store: NodeId, entry: Entry, now: Now) {
-        let peer = self.peers.get_mut(&store).expect("whoever wrote is known");
+        let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.up.advance(&entry);
         self.book.put(space::UP, &log_key(store, entry.seq), &entry);
         match entry.read::<Document>() {
@@ -314,7 +311,7 @@ impl Root {
 
     /// An entry that the root itself had lost, returned by the store.
     fn relearn(&mut self, store: NodeId, entry: Entry, told: Told, now: Now) {
-        let peer = self.peers.get_mut(&store).expect("whoever gives back is known");
+        let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.down.advance(&entry);
         self.book.put(space::DOWN, &log_key(store, entry.seq), &entry);
         match told {
@@ -354,7 +351,7 @@ impl Root {
             }
             let code = self.post(transfer, now);
             if !code.is_posted() {
-                tracing::error!(%code, %debit, %credit, "what the root had done could not be done again");
+                tracing::error!(%code, %debit, %credit, "a transfer lost in the restore could not be replayed");
             }
         }
         for wallet in [debit, credit].into_iter().filter(|id| id.kind().is_some_and(AccountKind::is_wallet)) {

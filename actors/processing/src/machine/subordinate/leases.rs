@@ -24,7 +24,7 @@ impl Subordinate {
         {
             let silent: Vec<u32> = self.unheard().collect();
             if !silent.is_empty() {
-                tracing::warn!(tills = ?silent, "silent tills are no longer waited for");
+                tracing::warn!(tills = ?silent, "no longer waiting for tills that have not reported");
                 self.heard.extend(silent);
             }
             self.settle_trust(now);

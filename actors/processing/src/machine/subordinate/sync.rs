@@ -94,7 +94,7 @@ impl Subordinate {
             && mine != down
         {
             tracing::error!(
-                "the root and this store remember different entries of the root: rebuild this store's accounts"
+                "this store's copy of the root's log differs from the root's: rebuild this store's accounts"
             );
             return Vec::new();
         }
@@ -263,7 +263,7 @@ impl Subordinate {
         for transfer in transfers {
             let code = self.book.post_one(self.local(transfer, false), now);
             if !code.is_posted() {
-                tracing::error!(%code, "a right that the root gave does not fit this store's book");
+                tracing::error!(%code, "a grant from the root could not be posted to the store's book");
             }
             self.used_ms.insert(transfer.credit, now.moment.elapsed_ms);
         }
@@ -294,7 +294,7 @@ impl Subordinate {
         self.heard.clear();
         tracing::warn!(
             inc,
-            "this store was fenced: its rights are given again when all tills have told what they remember"
+            "this store was fenced: it gets rights again once all tills have reported their operations"
         );
     }
 

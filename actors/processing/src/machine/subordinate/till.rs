@@ -365,7 +365,7 @@ impl Subordinate {
         let approved = spends.filter(|what| what.kind == MovementKind::Spend).map(|what| what.operation);
         let witness = approved.chain(told.open.iter().copied()).any(|operation| lost(self, operation));
         if witness && !self.meta.recover && !ignores {
-            tracing::error!(till, "a till remembers what this store does not: the store was restored");
+            tracing::error!(till, "a till has operations that this store lacks: the store was restored");
             self.fear_restored();
         }
         self.meet(till);
