@@ -1,10 +1,12 @@
-//! The sections of the tills' settings: read from JSON, checked, and turned into the body that tills keep.
+//! Sections of the till settings: parsed from JSON, validated, and encoded for the tills.
 //!
-//! A field that a section does not have is refused: a misspelt limit would otherwise be no limit at all.
+//! Unknown fields are refused: a misspelt limit would otherwise mean no limit at all.
 
 mod checks;
 mod scales;
 
+use domain::item::Mistake;
+use domain::mistake;
 use messages::codec::{from_body, to_body};
 use messages::v1::scales::Scales;
 use messages::v1::settings::{
@@ -12,18 +14,19 @@ use messages::v1::settings::{
 };
 use serde_json::Value;
 
+use crate::invalid::Invalid;
 use checks::Check;
 
-/// A section by its name.
+/// A section's name and its type-erased conversions.
 #[derive(Clone, Copy, Debug)]
 pub struct SectionKind {
     pub name: &'static str,
-    body: fn(&str) -> Result<Vec<u8>, String>,
+    body: fn(&str) -> Result<Vec<u8>, Mistake>,
     json: fn(&[u8]) -> Result<Value, String>,
     defaults: fn() -> Value,
 }
 
-/// All of them, as pages list them.
+/// In the order in which pages list them.
 pub const SECTIONS: [SectionKind; 9] = [
     kind::<Roles>(),
     kind::<CashRules>(),
@@ -36,25 +39,18 @@ pub const SECTIONS: [SectionKind; 9] = [
     kind::<Scales>(),
 ];
 
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "\"{name}\" is not a section of the settings: roles, cash, sale, tax, quick_keys, bindings, receipt_text, loyalty or scales is expected"
-)]
-pub struct NoSuchSection {
-    name: String,
-}
-
-pub fn find(name: &str) -> Result<SectionKind, NoSuchSection> {
-    SECTIONS.into_iter().find(|kind| kind.name == name).ok_or_else(|| NoSuchSection { name: name.to_owned() })
+pub fn find(name: &str) -> Result<SectionKind, Invalid> {
+    let found = SECTIONS.into_iter().find(|kind| kind.name == name);
+    found.ok_or_else(|| Invalid::Other(mistake!("", "bad-section", given = name)))
 }
 
 impl SectionKind {
-    /// The body to publish, or a sentence.
-    pub fn body(self, json: &str) -> Result<Vec<u8>, String> {
+    /// Validate the JSON and encode it for publishing.
+    pub fn body(self, json: &str) -> Result<Vec<u8>, Mistake> {
         (self.body)(json)
     }
 
-    /// A published body for people.
+    /// Decode a published body to JSON.
     pub fn json(self, body: &[u8]) -> Result<Value, String> {
         (self.json)(body)
     }
@@ -69,13 +65,13 @@ const fn kind<S: Section + Check>() -> SectionKind {
     SectionKind { name: S::NAME, body: body::<S>, json: json::<S>, defaults: || written(&S::default()) }
 }
 
-fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, String> {
-    let unreadable = |error: serde_json::Error| format!("the JSON cannot be used: {error}");
+fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, Mistake> {
+    let unreadable = |error: serde_json::Error| mistake!("", "bad-json", why = error);
     let given: Value = serde_json::from_str(json).map_err(unreadable)?;
-    // Read from the text once more, because only the text knows lines and columns.
+    // Parse the text again, not the value, so that errors have a line and column.
     let section: S = serde_json::from_str(json).map_err(unreadable)?;
     if let Some(field) = unknown_field(&given, &written(&section)) {
-        return Err(format!("\"{field}\" is not a field of it"));
+        return Err(mistake!("", "bad-field", given = field));
     }
     section.check()?;
     Ok(to_body(&section))
@@ -89,7 +85,7 @@ fn written<S: Section>(section: &S) -> Value {
     serde_json::to_value(section).unwrap_or_default()
 }
 
-/// The first field of `given` that was lost in reading.
+/// The first field of `given` that deserialising dropped.
 fn unknown_field(given: &Value, kept: &Value) -> Option<String> {
     match (given, kept) {
         (Value::Object(given), Value::Object(kept)) => given.iter().find_map(|(name, inside)| match kept.get(name) {

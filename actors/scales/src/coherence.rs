@@ -1,12 +1,11 @@
-//! Whether everything in a shop shows the same price: tills, scales, labels on shelves, against the store's catalogue.
-
-use std::fmt;
+//! Checks that a shop's tills, scales and shelf labels all show the prices of the store's catalogue.
 
 use serde::Serialize;
 
 use crate::view::{Phase, ScaleView};
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, derive_more::Display)]
+#[display("{right}/{of}")]
 pub struct Share {
     pub right: u64,
     pub of: u64,
@@ -25,19 +24,14 @@ impl Share {
     }
 }
 
-impl fmt::Display for Share {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.right, self.of)
-    }
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, derive_more::Display)]
+#[display("tills {tills}, scales {scales}, labels {labels}")]
 pub struct Coherence {
     /// The version of the catalogue that all are compared with.
     pub version: u64,
     pub tills: Share,
     pub scales: Share,
-    /// Of the labels that the last price changes made wrong: those that were replaced.
+    /// How many of the labels outdated by recent price changes have been replaced.
     pub labels: Share,
 }
 
@@ -52,7 +46,7 @@ impl Coherence {
         Coherence {
             version,
             tills: Share::of(tills.map(|has| has >= version)),
-            // A scale on which nothing lies sells nothing, and so nothing at an old price.
+            // Skip an empty scale: it cannot sell at an old price.
             scales: Share::of(
                 scales
                     .filter(|scale| scale.sells || !matches!(scale.phase, Phase::NoPlan | Phase::Paused))
@@ -64,12 +58,5 @@ impl Coherence {
 
     pub fn is_whole(&self) -> bool {
         self.version > 0 && [self.tills, self.scales, self.labels].into_iter().all(Share::is_whole)
-    }
-}
-
-impl fmt::Display for Coherence {
-    /// "tills 3/3, scales 4/5, labels 198/200".
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "tills {}, scales {}, labels {}", self.tills, self.scales, self.labels)
     }
 }

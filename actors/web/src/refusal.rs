@@ -21,26 +21,27 @@ enum Form {
     #[default]
     Page,
     Json,
-    /// To the sign-in page, and back to this address afterwards.
+    /// Redirect to the sign-in page, and back afterwards.
     SignIn,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, thiserror::Error)]
+#[error("{text}")]
 pub struct Refusal {
     status: StatusCode,
     code: &'static str,
     text: String,
-    /// What the text in another language is filled with.
+    /// Arguments of the Fluent text.
     args: Vec<(&'static str, String)>,
-    /// Names the text in other languages, if the code does not.
+    /// The Fluent key, if it is not derived from the code.
     key: Option<&'static str>,
-    /// Of its page.
+    /// The language of the error page.
     language: Language,
     form: Form,
     next: String,
 }
 
-/// Paths of machines; their answers are JSON.
+/// Paths with this prefix are answered in JSON.
 const API: &str = "/api/";
 
 impl Refusal {
@@ -48,37 +49,35 @@ impl Refusal {
         Refusal { status, code, text: text.into(), ..Refusal::default() }
     }
 
+    /// A refusal with a fixed text, which `kit.ftl` has under its code.
+    fn of_kit(status: StatusCode, code: &'static str, args: Vec<(&'static str, String)>) -> Refusal {
+        let refusal = Refusal { status, code, args, ..Refusal::default() };
+        Refusal { text: refusal.said(&Words::of_kit(Language::En)), ..refusal }
+    }
+
     pub fn sign_in_needed(request: &HttpRequest) -> Refusal {
         let next = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
-        let text = "Sign in first: this address needs a session or a token.";
-        Refusal { form: Form::SignIn, next, ..Refusal::new(StatusCode::UNAUTHORIZED, "OS-1001", text) }
+        Refusal { form: Form::SignIn, next, ..Refusal::of_kit(StatusCode::UNAUTHORIZED, "OS-1001", Vec::new()) }
     }
 
     pub fn right_missing(visitor: &Visitor, right: Right) -> Refusal {
-        let text =
-            format!("{} may not do this: the right \"{right}\" is missing. Ask an administrator for it.", visitor.name);
-        let args = vec![("name", visitor.name.clone()), ("right", right.to_string())];
-        Refusal { args, ..Refusal::new(StatusCode::FORBIDDEN, "OS-1002", text) }
+        let args = vec![("name", visitor.name.clone()), ("id", format!("{right:?}")), ("right", right.to_string())];
+        Refusal::of_kit(StatusCode::FORBIDDEN, "OS-1002", args)
     }
 
     pub fn wrong_password() -> Refusal {
-        Refusal::new(StatusCode::UNAUTHORIZED, "OS-1003", "The name or the password is wrong.")
+        Refusal::of_kit(StatusCode::UNAUTHORIZED, "OS-1003", Vec::new())
     }
 
     pub fn too_many_tries(wait_s: u64) -> Refusal {
-        let text = format!("Too many wrong passwords: wait {wait_s} s and try again.");
-        Refusal {
-            args: vec![("wait", wait_s.to_string())],
-            ..Refusal::new(StatusCode::TOO_MANY_REQUESTS, "OS-1004", text)
-        }
+        Refusal::of_kit(StatusCode::TOO_MANY_REQUESTS, "OS-1004", vec![("wait", wait_s.to_string())])
     }
 
     pub fn other_site() -> Refusal {
-        let text = "This request came from another site and was not carried out. Open the page here and try again.";
-        Refusal::new(StatusCode::FORBIDDEN, "OS-1005", text)
+        Refusal::of_kit(StatusCode::FORBIDDEN, "OS-1005", Vec::new())
     }
 
-    /// What was sent cannot be used; the sentence says why.
+    /// The request is malformed; `text` says why.
     pub fn bad_request(text: impl Into<String>) -> Refusal {
         Refusal::new(StatusCode::BAD_REQUEST, "OS-1101", text)
     }
@@ -91,7 +90,7 @@ impl Refusal {
         Refusal { key: Some("refusal-no-such-page"), ..Refusal::not_found("There is no such page here.") }
     }
 
-    /// The rules of the shop say no; nothing was changed.
+    /// The request breaks a business rule; nothing was changed.
     pub fn against_rules(text: impl Into<String>) -> Refusal {
         Refusal::new(StatusCode::UNPROCESSABLE_ENTITY, "OS-1103", text)
     }
@@ -100,14 +99,13 @@ impl Refusal {
         Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, "OS-1104", text)
     }
 
-    /// Something here failed. The cause is for the log, not for the visitor.
+    /// An internal error. The cause is logged, not shown to the visitor.
     pub fn failed(cause: impl fmt::Display) -> Refusal {
         tracing::error!(cause = %cause, "request failed");
-        let text = "Something failed here and was written to the log. Try again; if it stays, tell the operator.";
-        Refusal::new(StatusCode::INTERNAL_SERVER_ERROR, "OS-1201", text)
+        Refusal::of_kit(StatusCode::INTERNAL_SERVER_ERROR, "OS-1201", Vec::new())
     }
 
-    /// Not now; the sentence says when.
+    /// Temporarily unavailable; `text` says when to retry.
     pub fn busy(text: impl Into<String>) -> Refusal {
         Refusal::new(StatusCode::SERVICE_UNAVAILABLE, "OS-1202", text)
     }
@@ -120,11 +118,8 @@ impl Refusal {
         &self.text
     }
 
-    /// The sentence in the visitor's language: those of this kit are translated, those of rules stay as they are.
+    /// The sentence in the visitor's language: fixed texts are translated here, others by their callers.
     pub fn said(&self, words: &Words) -> String {
-        if words.language() == Language::En {
-            return self.text.clone();
-        }
         let key = self.key.map_or_else(|| format!("refusal-{}", self.code.to_lowercase()), str::to_owned);
         words.find_filled(&key, &self.args).unwrap_or_else(|| self.text.clone())
     }
@@ -146,16 +141,10 @@ impl Refusal {
         }
     }
 
-    /// In the format that the sender of the request reads.
+    /// As JSON for API paths, otherwise as a page.
     #[must_use]
     pub fn for_request(self, request: &HttpRequest) -> Refusal {
         if request.path().starts_with(API) { self.as_json() } else { self }
-    }
-}
-
-impl fmt::Display for Refusal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&self.text)
     }
 }
 
@@ -167,12 +156,12 @@ struct Page<'a> {
     text: String,
 }
 
-/// For the whole server: what was refused is said in the visitor's language.
+/// Middleware that renders refusal pages in the visitor's language.
 pub async fn in_language(
     request: ServiceRequest,
     next: Next<impl MessageBody + 'static>,
 ) -> Result<ServiceResponse<BoxBody>, Error> {
-    // The request is gone after the call.
+    // The call consumes the request.
     let language = Language::of(request.request());
     let answer = next.call(request).await?;
     let refusal = answer.response().error().and_then(|error| error.as_error::<Refusal>());

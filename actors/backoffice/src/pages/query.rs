@@ -1,4 +1,4 @@
-//! What an address asks of a report, for pages, files and the interface alike.
+//! Query parameters of a report, shared by pages, exports and the REST API.
 
 use std::collections::BTreeMap;
 
@@ -15,18 +15,14 @@ use crate::reports::{self, Arguments, ReportError};
 
 /// Empty fields count as left out.
 #[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
 pub struct Query {
-    #[serde(default)]
     by: String,
-    #[serde(default)]
     from: String,
-    #[serde(default)]
     to: String,
-    #[serde(default)]
     store: String,
-    #[serde(default)]
     format: String,
-    /// What only some reports take.
+    /// Report-specific parameters.
     #[serde(flatten)]
     more: BTreeMap<String, String>,
 }
@@ -35,13 +31,12 @@ fn given(text: &str) -> Option<&str> {
     Some(text.trim()).filter(|text| !text.is_empty())
 }
 
-fn day(text: &str) -> Result<Option<NaiveDate>, Refusal> {
-    let wrong = |text: &str| Refusal::bad_request(format!("\"{text}\" is not a day: write it as 2026-11-25."));
-    given(text).map(|text| text.parse().map_err(|_| wrong(text))).transpose()
+fn day(text: &str) -> Result<Option<NaiveDate>, ReportError> {
+    given(text).map(|text| text.parse().map_err(|_| ReportError::NotADay(text.to_owned()))).transpose()
 }
 
 impl Query {
-    pub fn arguments(&self) -> Result<Arguments, Refusal> {
+    pub fn arguments(&self) -> Result<Arguments, ReportError> {
         Ok(Arguments {
             by: given(&self.by).map(str::to_owned),
             from: day(&self.from)?,
@@ -54,7 +49,7 @@ impl Query {
     /// The report as a file, or as data for a program.
     pub async fn export(self, database: &DatabaseConnection, name: &str) -> Result<HttpResponse, Refusal> {
         let report = reports::find(name).map_err(refused)?;
-        let made = report.run(database, &self.arguments()?).await.map_err(refused)?;
+        let made = report.run(database, &self.arguments().map_err(refused)?).await.map_err(refused)?;
         export::answer_beside(report.name, self.format, made).await
     }
 }
@@ -72,13 +67,22 @@ pub fn refused(error: ReportError) -> Refusal {
     }
 }
 
-/// The same for a page: errors that its form can cause are said in the visitor's language.
+/// Like [`refused`], but explains wrong arguments in the visitor's language.
 pub fn refused_in(words: &Words, error: ReportError) -> Refusal {
     Refusal::bad_request(match error {
         ReportError::DaysTurnedRound { from, to } => {
             words.with("report-days-turned-round", [("from", words.day(from).into()), ("to", words.day(to).into())])
         }
         ReportError::TooLong { rows_max } => words.with("report-too-long", [("rows", words.count(rows_max).into())]),
+        ReportError::NotADay(given) => words.with("report-not-a-day", [("given", given.into())]),
+        ReportError::NoSuchBy { by: given, known, .. } | ReportError::NoSuchValue { value: given, known, .. } => {
+            words.with("report-not-a-choice", [("given", given.into()), ("known", known.into())])
+        }
+        ReportError::NotBy { .. } => words.with("report-not-taken", [("given", "by".into())]),
+        ReportError::NoSuchChoice { name, .. } => words.with("report-not-taken", [("given", name.into())]),
+        ReportError::NoSuchReport { name, known } => {
+            return Refusal::not_found(words.with("report-unknown", [("given", name.into()), ("known", known.into())]));
+        }
         other => return refused(other),
     })
 }

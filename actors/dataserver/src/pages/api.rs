@@ -1,4 +1,4 @@
-//! The interface for machines: items, operators, barcode rules and till settings. Refusals are JSON `{"code", "text"}`.
+//! The REST API for items, operators, barcode rules and till settings. Errors are JSON: `{"code", "text"}`.
 
 pub mod operators;
 pub mod till_settings;
@@ -11,41 +11,28 @@ use domain::ids::ItemCode;
 use messages::v1::catalogue::{BarcodeRule, Item};
 use runtime::reference::SendError;
 use sea_orm::DbErr;
-use serde::Deserialize;
 use serde_json::{Value, json};
-use web::page::{Ground, Page};
+use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
-use web::texts::{Language, Words};
 
+use super::catalogue::Asked;
 use super::changes::answered;
 use super::{Answer, Catalogue, imports};
 use crate::browse;
+use crate::invalid::english;
 use crate::requests::{ImportPhase, PublishError, Published, PutBarcodeRules, PutItems, RemoveItems};
 
-/// How long a machine waits for its import; a larger file goes on, and the machine asks for its state later.
+/// How long a request waits for its import. After that the import continues in the background.
 const IMPORT_WAITS: Duration = Duration::from_secs(60);
 
-/// Machines are always answered in English.
-fn english() -> Words {
-    Words::new(Catalogue::texts(), Language::En)
-}
-
-/// The answer of the publisher, as JSON either way.
+/// The publisher's result or error as JSON.
 fn published(answer: Result<Result<Published, PublishError>, SendError>) -> Answer {
     answered(&english(), answer).map(|done| HttpResponse::Ok().json(done)).map_err(Refusal::as_json)
 }
 
 fn failed(error: DbErr) -> Refusal {
     super::failed(error).as_json()
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub struct Asked {
-    code: String,
-    name: String,
-    after: String,
 }
 
 pub async fn items(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> Answer {
@@ -61,7 +48,7 @@ pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>) -> A
     Ok(HttpResponse::Ok().json(item))
 }
 
-/// The code may be left out of the body, for the address has it.
+/// The body may omit the code, since it is in the URL.
 pub async fn put_item(page: Page<ChangeCatalogue, Catalogue>, code: Path<String>, body: Json<Value>) -> Answer {
     let refuse = |text: String| Refusal::bad_request(text).as_json();
     let mut body = body.into_inner();

@@ -1,4 +1,4 @@
-//! How the tills behave: one page a section, for the chain or for one store.
+//! Till settings: one page per section, for the chain or for one store.
 
 pub mod sections;
 
@@ -14,7 +14,7 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, Right, ViewCatalogue};
 use web::sheet::{Section, Sheet, seen_at};
-use web::table::{Cell, Column, Table};
+use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
 use super::changes::answered;
@@ -25,7 +25,7 @@ use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
 use crate::sections::{SECTIONS, SectionKind, find};
 
 pub const PATH: &str = "/tills/settings";
-/// Most sections of single stores that the first page lists; a chain that has more of them has made another mistake.
+/// How many store overrides the index page lists. A sensibly configured chain has far fewer.
 const KEYS_SHOWN_MAX: usize = 2_000;
 
 pub async fn index(page: Page<ViewCatalogue, Catalogue>) -> Answer {
@@ -50,30 +50,18 @@ pub async fn index(page: Page<ViewCatalogue, Catalogue>) -> Answer {
 }
 
 fn table(words: &Words, keys: &[String]) -> Table {
-    let row = |kind: SectionKind| {
-        let (title, about) = sections::title(words, kind.name);
-        let of_chain = keys.iter().any(|key| key == kind.name);
-        let own: Vec<&str> = keys.iter().filter_map(|key| key.strip_prefix(kind.name)?.strip_prefix('/')).collect();
-        vec![
-            Cell::link(title, format!("{PATH}/{}", kind.name)),
-            Cell::text(about).tone("wide"),
-            if of_chain {
-                Cell::text(words.say("settings-changed"))
-            } else {
-                Cell::text(words.say("settings-built-in")).tone("quiet")
-            },
-            Cell::text(own.join(", ")).tone("wide"),
-        ]
+    let own = |name: &str| {
+        keys.iter().filter_map(|key| key.strip_prefix(name)?.strip_prefix('/')).collect::<Vec<_>>().join(", ")
     };
-    Table {
-        caption: words.say("settings-sections"),
-        columns: ["settings-section", "settings-about", "settings-all-stores", "settings-own-stores"]
-            .map(|key| Column::text(words.say(key)))
-            .to_vec(),
-        rows: SECTIONS.into_iter().map(row).collect(),
-        totals: Vec::new(),
-        empty: String::new(),
-    }
+    TableOf::new(words.say("settings-sections"), SECTIONS.map(|kind| (kind.name, sections::title(words, kind.name))))
+        .text(words.say("settings-section"), |(name, (title, _))| Cell::link(title, format!("{PATH}/{name}")))
+        .text(words.say("settings-about"), |(_, (_, about))| Cell::text(about).tone("wide"))
+        .text(words.say("settings-all-stores"), |(name, _)| match keys.iter().any(|key| key == name) {
+            true => Cell::text(words.say("settings-changed")),
+            false => Cell::text(words.say("settings-built-in")).tone("quiet"),
+        })
+        .text(words.say("settings-own-stores"), |&(name, _)| Cell::text(own(name)).tone("wide"))
+        .or(String::new())
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -101,20 +89,20 @@ fn place(store: &str) -> Result<Option<StoreId>, Refusal> {
     parsed.map_err(|error| Refusal::bad_request(format!("{error}.")))
 }
 
-fn known(section: &str) -> Result<SectionKind, Refusal> {
-    find(section).map_err(|error| Refusal::not_found(format!("{error}.")))
+fn known(words: &Words, section: &str) -> Result<SectionKind, Refusal> {
+    find(section).map_err(|error| Refusal::not_found(error.said(words) + "."))
 }
 
-/// Whose settings apply at a place.
+/// Where the effective settings come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Whose {
-    /// They were published for just this place.
+    /// Published for exactly the store, or the chain, that was asked for.
     Own,
     Chain,
     BuiltIn,
 }
 
-/// What applies at this place.
+/// The effective settings for a store or the chain.
 pub async fn in_force(
     reader: &DatabaseConnection,
     kind: SectionKind,
@@ -127,7 +115,7 @@ pub async fn in_force(
     Ok(chain.map_or_else(|| (kind.defaults(), Whose::BuiltIn), |chain| (chain, Whose::Chain)))
 }
 
-/// The page, with the form as it was filled in when that was refused.
+/// Draw the page. A refused form keeps what was typed.
 async fn draw<R>(
     page: &Page<R, Catalogue>,
     kind: SectionKind,
@@ -172,11 +160,11 @@ async fn draw<R>(
 }
 
 pub async fn page(page: Page<ViewCatalogue, Catalogue>, section: Path<String>, asked: Query<Asked>) -> Answer {
-    draw(&page, known(&section)?, place(&asked.store)?.as_ref(), asked.saved, None).await
+    draw(&page, known(&page.words, &section)?, place(&asked.store)?.as_ref(), asked.saved, None).await
 }
 
 pub async fn save(page: Page<ChangeCatalogue, Catalogue>, section: Path<String>, form: Form<Filled>) -> Answer {
-    let (words, kind) = (&page.words, known(&section)?);
+    let (words, kind) = (&page.words, known(&page.words, &section)?);
     let store = place(forms::text(&form, "store"))?;
     let key = SettingsKey { section: kind.name.to_owned(), store: store.clone() };
     let done = if forms::text(&form, ACTION) == "remove" {

@@ -1,6 +1,5 @@
-//! An import in turns: checked to its end, then published a turn at a time (DS-3).
+//! Imports in chunks ("turns"): the whole file is validated first, then published chunk by chunk (DS-3).
 
-use std::fmt;
 use std::time::Duration;
 
 use actix::Message;
@@ -9,26 +8,23 @@ use runtime::reference::SendError;
 
 use super::{CataloguePublisher, Change, ITEMS};
 use crate::import::ItemRows;
+use crate::invalid::Invalid;
 use crate::requests::{ImportItems, ImportPhase, ImportView, PublishError};
 
-/// Rows of one turn of an import: a few hundredths of a second of the database's writer.
+/// One turn holds the database's writer for some tens of milliseconds.
 const IMPORT_TURN_ROWS: usize = 2_000;
-/// Bad rows that are kept word for word; the rest are counted.
+/// How many bad rows are reported in detail; the rest are only counted.
 const BAD_ROWS_KEPT_MAX: usize = 100;
-/// An import whose actor has no room for the next turn tries again after this.
+/// Retry delay when the publisher's mailbox is full.
 const TURN_RETRY: Duration = Duration::from_millis(50);
 
 /// A file that is being imported.
+#[derive(derive_more::Debug)]
 pub(super) struct Import {
+    #[debug(skip)]
     rows: ItemRows,
     skip_bad: bool,
     view: ImportView,
-}
-
-impl fmt::Debug for Import {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Import").field("view", &self.view).finish_non_exhaustive()
-    }
 }
 
 /// Go on with the import. Sender: the publisher's own task. Answer: whether there is more. Repeat: yes.
@@ -41,15 +37,14 @@ impl Handle<ImportItems> for CataloguePublisher {
         if let Some(running) = &self.import {
             return Err(PublishError::Busy(running.view.name.clone()));
         }
-        let rows =
-            ItemRows::open(&message.file, &message.name).map_err(|error| PublishError::Refused(error.to_string()))?;
+        let rows = ItemRows::open(&message.file, &message.name)?;
         let view = ImportView {
             name: message.name,
             phase: ImportPhase::Checking,
             bytes_total: rows.bytes_total(),
             ..ImportView::default()
         };
-        tracing::info!(file = %view.name, bytes = view.bytes_total, "an import begins");
+        tracing::info!(file = %view.name, bytes = view.bytes_total, "import started");
         self.ports.imports.send_replace(view.clone());
         self.import = Some(Import { rows, skip_bad: message.skip_bad, view });
         let me = scope.me::<TakeTurn>();
@@ -81,7 +76,7 @@ impl Handle<TakeTurn> for CataloguePublisher {
         }
         tracing::info!(
             file = %view.name, phase = ?view.phase, rows = view.rows, changed = view.changed, bad_rows = view.bad_rows,
-            failure = view.failure.as_deref(), "an import has ended"
+            failure = view.failure.as_deref(), "import finished"
         );
         false
     }
@@ -92,15 +87,14 @@ impl CataloguePublisher {
         let mut good = Vec::new();
         let mut at_end = false;
         for _ in 0..IMPORT_TURN_ROWS {
-            let row = import.rows.next_row().map_err(|error| PublishError::Refused(error.to_string()))?;
-            let Some(row) = row else {
+            let Some(row) = import.rows.next_row()? else {
                 at_end = true;
                 break;
             };
             import.view.rows += 1;
             match (row, import.view.phase) {
                 (Ok(item), ImportPhase::Applying) => good.push(item),
-                (Err(bad), ImportPhase::Checking) => import.view.refuse(bad.to_string()),
+                (Err(bad), ImportPhase::Checking) => import.view.refuse(bad),
                 _ => (),
             }
         }
@@ -118,7 +112,7 @@ impl CataloguePublisher {
 }
 
 impl ImportView {
-    fn refuse(&mut self, bad: String) {
+    fn refuse(&mut self, bad: Invalid) {
         self.bad_rows += 1;
         if self.bad.len() < BAD_ROWS_KEPT_MAX {
             self.bad.push(bad);
@@ -133,7 +127,7 @@ impl Import {
         } else if self.view.bad_rows > 0 && !self.skip_bad {
             self.view.phase = ImportPhase::Refused;
         } else {
-            self.rows.rewind().map_err(|error| PublishError::Refused(error.to_string()))?;
+            self.rows.rewind()?;
             self.view =
                 ImportView { phase: ImportPhase::Applying, rows: 0, bytes_done: 0, ..std::mem::take(&mut self.view) };
         }

@@ -1,4 +1,4 @@
-//! What the receipts of a shift make, against what the shift says.
+//! Compares the sums of a shift's receipts with the totals that the shift reported.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,8 @@ use domain::word::word_of;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
+#[display("{sales} sold and {returns} returned")]
 struct BothWays {
     sales: Money,
     returns: Money,
@@ -25,13 +26,8 @@ impl BothWays {
     }
 }
 
-impl std::fmt::Display for BothWays {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} sold and {} returned", self.sales, self.returns)
-    }
-}
-
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
+#[display("{count} for {total}")]
 struct Counted {
     count: u64,
     total: Money,
@@ -41,12 +37,6 @@ impl Counted {
     fn add(&mut self, total: Money) {
         self.count += 1;
         self.total += total;
-    }
-}
-
-impl std::fmt::Display for Counted {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} for {}", self.count, self.total)
     }
 }
 
@@ -61,13 +51,13 @@ pub(super) struct Sums {
 }
 
 impl Sums {
-    /// A receipt of a kind as its row has it.
+    /// `kind` is the value of the row's `kind` column.
     pub(super) fn add(&mut self, kind: &str, receipt: &Receipt) {
         match kind {
             "sale" => self.sales.add(receipt.total),
             "return" => self.returns.add(receipt.total),
             "cancelled" => return self.cancelled.add(receipt.total),
-            // A parked receipt is in no total: its goods go on in another.
+            // A parked receipt is not counted: its goods move to another receipt.
             _ => return,
         }
         for tender in &receipt.tenders {

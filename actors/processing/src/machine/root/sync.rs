@@ -15,7 +15,7 @@ use crate::machine::{NodeId, Now};
 pub(super) const PARTS_LAST: u8 = 6;
 
 impl Root {
-    /// Take a message of a store. The shell has checked that it is from this store.
+    /// Handle a store's message. The shell has authenticated the sender.
     pub fn on_store(&mut self, message: ToRoot, now: Now) -> Vec<Out> {
         let store = message.from;
         self.say_epoch(now);
@@ -31,10 +31,7 @@ impl Root {
             return Vec::new();
         }
         if self.has_lost(store, &message.say) {
-            tracing::error!(
-                store,
-                "a store knows more of this root than the root itself: it was restored, and nobody declared it"
-            );
+            tracing::error!(store, "a store has entries that the root lacks: the root was restored without being told");
             self.restored();
             self.say_epoch(now);
             return self.welcome(store, now);
@@ -58,8 +55,8 @@ impl Root {
         }
     }
 
-    /// Whether the store refers to entries of this epoch that are not here. However late a message comes, the store
-    /// knows nothing that the root has not said, unless the root has lost it.
+    /// Whether the store refers to entries of this epoch that the root lacks. A delayed message cannot cause that; only
+    /// data loss at the root can.
     fn has_lost(&self, store: NodeId, say: &Say) -> bool {
         let row = &self.peers[&store].row;
         let (epoch, inc, down_next, up_next) = match say {
@@ -81,27 +78,27 @@ impl Root {
         ];
         let nonce = (crate::machine::derived(now, &about).0 >> 4) as u64 | 1;
         let epoch = self.meta.epoch;
-        let peer = self.peers.get_mut(&store).expect("whoever is welcomed is known");
+        let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.nonce = Some(nonce);
         let (up, down) = (peer.row.up, peer.row.down);
         vec![Out::Reply(Reply::Welcome { epoch, nonce, up, down_next: down.next, down_chain: down.chain })]
     }
 
     fn synchronise(&mut self, store: NodeId, sync: Sync, now: Now) -> Vec<Out> {
-        let peer = self.peers.get_mut(&store).expect("whoever compares is known");
+        let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         if peer.nonce.take() != Some(sync.nonce) {
             return Vec::new();
         }
         self.merge(store, sync.ups, sync.downs, now);
         let epoch = self.meta.epoch;
         let row = &self.peers[&store].row;
-        // What a store wrote before it heard of its fence is not waited for: it comes again once the store has heard.
+        // Do not wait for documents written before the store learned of its fence: it resends them afterwards.
         let rest_comes_later = sync.restored || sync.inc < row.inc;
         let all_here = sync.down.next <= row.down.next && (sync.up.next <= row.up.next || rest_comes_later);
         if all_here && row.synced != epoch {
-            let peer = self.peers.get_mut(&store).expect("whoever compares is known");
+            let peer = self.peers.get_mut(&store).expect("on_store registered the store");
             peer.row.synced = epoch;
-            // What was granted before the backup may be forgotten on both sides: only tills know what was done with it.
+            // Both sides may have lost track of grants made before the backup; only the tills know how they were spent.
             peer.row.doubtful = self.meta.recovering && (sync.restored || sync.unheard);
             self.put_peer(store);
             self.retell(store);
@@ -109,7 +106,7 @@ impl Root {
         }
         let row = &self.peers[&store].row;
         let caught_up = sync.up.next >= row.up.next && sync.down.next == row.down.next && sync.inc == row.inc;
-        // The store is about to hear of a fence after which nothing happened: one is enough.
+        // Fence only a store that has caught up. Otherwise an earlier fence may be on its way, and one is enough.
         if sync.restored && caught_up && row.synced == epoch {
             self.fence(store, sync.nonce, now);
         }
@@ -127,7 +124,7 @@ impl Root {
         let row = &self.peers[&store].row;
         if epoch == self.meta.epoch && inc == row.inc && row.synced == epoch {
             self.merge(store, up, Vec::new(), now);
-            let peer = self.peers.get_mut(&store).expect("whoever pushes is known");
+            let peer = self.peers.get_mut(&store).expect("on_store registered the store");
             peer.applied = peer.applied.max(down_next);
         }
         self.answer(store, down_next, 0)
@@ -143,7 +140,7 @@ impl Root {
         }
     }
 
-    /// What the store has not heard yet, and how far both logs are here.
+    /// The entries that the store has not received yet, and the root's position in both logs.
     fn answer(&self, store: NodeId, from: u64, nonce: u64) -> Vec<Out> {
         let (epoch, row) = (self.meta.epoch, &self.peers[&store].row);
         let mut out = Vec::new();
@@ -181,7 +178,7 @@ impl Root {
             let told = match entry.read::<Told>() {
                 Ok(told) => told,
                 Err(error) => {
-                    tracing::error!(store, %error, "an own entry that was lost cannot be read");
+                    tracing::error!(store, %error, "a lost log entry that a store sent back cannot be read");
                     return;
                 }
             };
@@ -194,9 +191,9 @@ impl Root {
         }
     }
 
-    /// The next document of a store.
+    /// Apply a store's next document.
     fn take(&mut self, store: NodeId, entry: Entry, now: Now) {
-        let peer = self.peers.get_mut(&store).expect("whoever wrote is known");
+        let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.up.advance(&entry);
         self.book.put(space::UP, &log_key(store, entry.seq), &entry);
         match entry.read::<Document>() {
@@ -274,7 +271,7 @@ impl Root {
         self.came_in(wallet, now);
     }
 
-    /// Whether a store moves only what it may move.
+    /// Whether this store is allowed to make the transfer.
     fn is_from(&self, store: NodeId, transfer: &Transfer) -> bool {
         use AccountKind::{Escrow, Expense, Redeemed, TenderIn};
         let own = |id: AccountId| match id.kind() {
@@ -306,8 +303,7 @@ impl Root {
         now: Now,
     ) {
         match transfer.code {
-            // I4 rules this out. If it happens, the goods are gone: the money is taken from elsewhere, and people are
-            // told.
+            // I4 rules this out. If it happens anyway the goods are gone, so handle it as a late spend.
             TransferCode::Purchase => self.late_spend(store, document, transfer, wallet, now),
             _ => self.alert(store, document.operation, format!("a movement of the store was refused: {code}"), now),
         }
@@ -315,7 +311,7 @@ impl Root {
 
     /// An entry that the root itself had lost, returned by the store.
     fn relearn(&mut self, store: NodeId, entry: Entry, told: Told, now: Now) {
-        let peer = self.peers.get_mut(&store).expect("whoever gives back is known");
+        let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.down.advance(&entry);
         self.book.put(space::DOWN, &log_key(store, entry.seq), &entry);
         match told {
@@ -334,8 +330,7 @@ impl Root {
         self.put_peer(store);
     }
 
-    /// What the root itself did and had lost: money changed hands, so it is posted, from suspense if there is no other
-    /// source.
+    /// Replay a lost transfer of the root's own. Money changed hands, so it is posted, from suspense if necessary.
     fn relearn_copy(&mut self, mut transfer: Transfer, now: Now) {
         for id in [transfer.debit, transfer.credit] {
             if id.kind().is_some_and(AccountKind::is_wallet) {
@@ -356,7 +351,7 @@ impl Root {
             }
             let code = self.post(transfer, now);
             if !code.is_posted() {
-                tracing::error!(%code, %debit, %credit, "what the root had done could not be done again");
+                tracing::error!(%code, %debit, %credit, "a transfer lost in the restore could not be replayed");
             }
         }
         for wallet in [debit, credit].into_iter().filter(|id| id.kind().is_some_and(AccountKind::is_wallet)) {
@@ -364,7 +359,7 @@ impl Root {
         }
     }
 
-    /// Its capture was lost and comes back as a movement of its own.
+    /// Void a hold whose lost capture is being replayed as a standalone movement.
     fn end_hold(&mut self, hold: TransferId, now: Now) {
         if self.book.ledger.hold(hold).is_some() {
             let id = crate::machine::derived(now, &[b"captured", &hold.0.to_le_bytes()]).line(1);

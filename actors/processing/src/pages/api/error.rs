@@ -1,4 +1,4 @@
-//! Why an operation of an account was not done: a code for programs, a sentence for people.
+//! Errors of the accounts API: a code for programs and a message for people.
 
 use std::fmt;
 
@@ -13,11 +13,10 @@ use crate::desk::words::{BadAmount, sentence};
 use crate::keeper::DoorError;
 use crate::machine::root::{DeskError, PeopleError};
 
-/// Seconds after which it is worth asking again.
 const RETRY_AFTER_S: &str = "1";
 
-/// Every code of the interface: never renamed, programs compare them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// Clients match on these codes: never rename one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::VariantArray)]
 pub enum ApiErrorKind {
     UnknownCard,
     CardBlocked,
@@ -43,35 +42,13 @@ pub enum ApiErrorKind {
 }
 
 impl ApiErrorKind {
-    pub const ALL: [ApiErrorKind; 21] = [
-        ApiErrorKind::UnknownCard,
-        ApiErrorKind::CardBlocked,
-        ApiErrorKind::AccountClosed,
-        ApiErrorKind::NoSuchWallet,
-        ApiErrorKind::AmountNotPositive,
-        ApiErrorKind::AmountBad,
-        ApiErrorKind::NotEnough,
-        ApiErrorKind::Elsewhere,
-        ApiErrorKind::OperationDiffers,
-        ApiErrorKind::OperationRefused,
-        ApiErrorKind::HoldUnknown,
-        ApiErrorKind::HoldCaptured,
-        ApiErrorKind::HoldVoided,
-        ApiErrorKind::HoldExpired,
-        ApiErrorKind::ExceedsHold,
-        ApiErrorKind::Recovering,
-        ApiErrorKind::Busy,
-        ApiErrorKind::NotReady,
-        ApiErrorKind::BodyBad,
-        ApiErrorKind::KeyMissing,
-        ApiErrorKind::KeyBad,
-    ];
+    pub const ALL: &[ApiErrorKind] = <ApiErrorKind as strum::VariantArray>::VARIANTS;
 
     pub fn code(self) -> &'static str {
         self.said().0
     }
 
-    /// For programs, and for people.
+    /// The code and the default message.
     fn said(self) -> (&'static str, &'static str) {
         use ApiErrorKind::*;
         match self {
@@ -113,7 +90,8 @@ impl ApiErrorKind {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{text}")]
 pub struct ApiError {
     pub kind: ApiErrorKind,
     status: StatusCode,
@@ -121,19 +99,19 @@ pub struct ApiError {
 }
 
 impl ApiError {
-    /// The body cannot be used, for this reason.
+    /// An invalid request body.
     pub fn body(reason: impl fmt::Display) -> ApiError {
         let text = format!("The body cannot be used: {reason}.");
         ApiError { text, ..ApiErrorKind::BodyBad.into() }
     }
 
-    /// What stands in the address cannot be used, for this reason.
+    /// An invalid URL parameter.
     pub fn address(reason: impl fmt::Display) -> ApiError {
         let text = format!("The address cannot be used: {reason}.");
         ApiError { text, ..ApiErrorKind::BodyBad.into() }
     }
 
-    /// Against a rule; the key is not used up.
+    /// A broken business rule. The idempotency key is not used up.
     pub fn against(text: String) -> ApiError {
         ApiError { text, ..ApiErrorKind::OperationRefused.into() }
     }
@@ -143,7 +121,7 @@ impl ApiError {
         ApiError { text, status: StatusCode::PAYLOAD_TOO_LARGE, ..ApiErrorKind::BodyBad.into() }
     }
 
-    /// What the pages refuse as well.
+    /// Convert a refusal from code shared with the pages.
     pub fn of_refusal(refusal: &Refusal) -> ApiError {
         let (kind, status) = match refusal.status() {
             status @ StatusCode::SERVICE_UNAVAILABLE => (ApiErrorKind::Busy, status),
@@ -214,12 +192,6 @@ impl From<DeskError> for ApiError {
             DeskError::People(_) => Kind::UnknownCard.into(),
             other => ApiError { text: sentence(other), ..Kind::OperationRefused.into() },
         }
-    }
-}
-
-impl fmt::Display for ApiError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&self.text)
     }
 }
 

@@ -1,4 +1,4 @@
-//! One scale: its state, what a person may do with it, and what is on it.
+//! The pages of one scale: its state, commands and goods.
 
 use actix_web::HttpResponse;
 use actix_web::web::{Form, Path, Query};
@@ -15,7 +15,7 @@ use web::texts::Words;
 use super::{PATH, last_failure, reasons, state};
 use crate::keeper::ScaleKeeper;
 use crate::pages::{Shelves, busy, part};
-use crate::requests::{Command, Do, Shelf, ShowShelf, Totals};
+use crate::requests::{Command, Do, NotDone, Shelf, ShowShelf, Totals};
 use crate::view::ScaleView;
 
 /// Most articles on one page of goods.
@@ -131,10 +131,12 @@ pub async fn act(
     let given = forms::text(&form, forms::ACTION);
     let command = Command::named(given)
         .ok_or_else(|| Refusal::bad_request(page.words.with("do-unknown", [("given", given.into())])))?;
-    match keeper(&page, &name)?.reference().ask(Do { command }).await.map_err(busy(&page.words))? {
-        Ok(()) => Ok(seen_at(&format!("{PATH}/{name}?done={given}"))),
-        Err(sentence) => draw(&page, &name, Told::refused(Refusal::against_rules(sentence), Filled::new())).await,
-    }
+    let sentence = match keeper(&page, &name)?.reference().ask(Do { command }).await.map_err(busy(&page.words))? {
+        Ok(()) => return Ok(seen_at(&format!("{PATH}/{name}?done={given}"))),
+        Err(NotDone::NoClock) => page.say("scale-no-clock"),
+        Err(NotDone::NotSaved(error)) => error.to_string(),
+    };
+    draw(&page, &name, Told::refused(Refusal::against_rules(sentence), Filled::new())).await
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -176,7 +178,7 @@ pub async fn goods(
     page.draw_sheet(&title(words, "goods-title", &name), PATH, &sheet)
 }
 
-/// What was sold at the scale, asked of the scale now.
+/// Sales totals, read from the scale on request.
 pub async fn totals(page: Page<OperateScales, Shelves>, name: Path<String>) -> Result<HttpResponse, Refusal> {
     let words = &page.words;
     let totals = keeper(&page, &name)?.reference().ask(Totals).await.map_err(busy(words))?;
