@@ -50,7 +50,7 @@ async fn publish<T>(
     let _claim = at.claim()?;
     let database = at.open().await?;
     let mut tree = Tree::new("hq");
-    let (publisher, imports) = tree::grow(&mut tree, &database, &Clock::system(), Arc::new(|| ()));
+    let (publisher, imports) = tree::publisher(&mut tree, &database, &Clock::system(), Arc::new(|| ()));
     let node = tree.start().await;
     let done = work(Changes::of(&publisher), imports).await;
     node.shutdown().await;

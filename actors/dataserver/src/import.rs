@@ -12,9 +12,10 @@ use std::path::Path;
 
 use csv::ByteRecord;
 use domain::hours::Hours;
-use domain::item::{self, FIELDS, Field, Item, Kind, Mistake};
+use domain::item::{self, FIELDS, Field, Item, Kind};
 use domain::money::Money;
 use domain::quantity::Quantity;
+use domain::validation::Mistake;
 use domain::vat::VatRate;
 use domain::{mistake, require};
 use serde::Deserialize;

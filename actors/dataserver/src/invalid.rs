@@ -1,7 +1,7 @@
 //! Input that failed validation, and how that is explained in each language.
 
 use domain::ids::{ItemCode, OperatorNumber};
-use domain::item::Mistake;
+use domain::validation::Mistake;
 use serde::{Serialize, Serializer};
 use web::forms::explain;
 use web::page::Ground;

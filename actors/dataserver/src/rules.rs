@@ -1,7 +1,8 @@
 //! Validates items, barcode rules and operators before they are published.
 
-use domain::item::{self, is_plain};
+use domain::item::{self};
 use domain::mistake;
+use domain::validation::is_plain;
 use messages::v1::catalogue::{BarcodeRule, Item};
 
 use crate::invalid::Invalid;

@@ -5,8 +5,8 @@
 mod checks;
 mod scales;
 
-use domain::item::Mistake;
 use domain::mistake;
+use domain::validation::Mistake;
 use messages::codec::{from_body, to_body};
 use messages::v1::scales::Scales;
 use messages::v1::settings::{

@@ -3,8 +3,6 @@
 //! Files, forms, pages and scripts are drawn from [`FIELDS`]. A new field is a line in [`Item`], [`Item::new`] and
 //! [`FIELDS`], and its limits in [`check`]; the head office enforces these, and every till may rely on them.
 
-use std::ops::RangeInclusive;
-
 use chrono::{DateTime, FixedOffset};
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +11,8 @@ use crate::hours::Hours;
 use crate::ids::ItemCode;
 use crate::money::Money;
 use crate::quantity::{Quantity, Unit};
+use crate::require;
+use crate::validation::{Mistake, check_amount, check_count, check_text, is_plain};
 use crate::vat::VatRate;
 
 /// The code must fit in tables and on price tags.
@@ -188,47 +188,6 @@ impl Field {
     }
 }
 
-/// A value that failed validation. It holds no sentence, so that each reader can be told in their own language.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Mistake {
-    /// The name or path of the field; empty if no single field is at fault.
-    pub field: String,
-    /// The key of the text that explains it, in `actors/dataserver/locales`.
-    pub key: &'static str,
-    pub args: Vec<(&'static str, String)>,
-}
-
-impl Mistake {
-    /// Put the name of the enclosing object before the field's.
-    #[must_use]
-    pub fn within(self, outer: &str, separator: &str) -> Mistake {
-        let field = if self.field.is_empty() { outer.to_owned() } else { [outer, separator, &self.field].concat() };
-        Mistake { field, ..self }
-    }
-}
-
-/// A [`Mistake`] from its field, its key and the named arguments of its text.
-#[macro_export]
-macro_rules! mistake {
-    ($field:expr, $key:literal $(, $name:ident = $value:expr)*) => {
-        $crate::item::Mistake {
-            field: $field.to_string(),
-            key: $key,
-            args: vec![$((stringify!($name), $value.to_string())),*],
-        }
-    };
-}
-
-/// Return a [`mistake!`] unless the condition holds.
-#[macro_export]
-macro_rules! require {
-    ($holds:expr, $($mistake:tt)+) => {
-        if !$holds {
-            return Err($crate::mistake!($($mistake)+));
-        }
-    };
-}
-
 pub fn check(item: &Item) -> Result<(), Mistake> {
     check_text("code", &item.code.0, CODE_CHARS_MAX)?;
     check_text("name", &item.name, NAME_CHARS_MAX)?;
@@ -268,42 +227,15 @@ pub fn check(item: &Item) -> Result<(), Mistake> {
     Ok(())
 }
 
-fn check_text(field: &str, text: &str, chars_max: usize) -> Result<(), Mistake> {
-    require!(!text.trim().is_empty(), field, "bad-empty");
-    require!(text.trim() == text, field, "bad-spaces", given = text);
-    require!(!text.chars().any(char::is_control), field, "bad-control");
-    require!(text.chars().count() <= chars_max, field, "bad-length", max = chars_max);
-    Ok(())
-}
-
-/// Whether typed text is safe to compare: not empty, not too long, no surrounding spaces and no control characters.
-pub fn is_plain(text: &str, chars_max: usize) -> bool {
-    check_text("", text, chars_max).is_ok()
-}
-
 pub fn check_code(field: &str, code: &ItemCode) -> Result<(), Mistake> {
     require!(is_plain(&code.0, CODE_CHARS_MAX), field, "bad-item-code", given = code);
-    Ok(())
-}
-
-pub fn check_amount(field: &str, amount: Money, max: Money) -> Result<(), Mistake> {
-    require!((Money::ZERO..=max).contains(&amount), field, "bad-range", given = amount, min = 0, max = max);
-    Ok(())
-}
-
-pub fn check_range(field: &str, number: u32, range: RangeInclusive<u32>) -> Result<(), Mistake> {
-    require!(range.contains(&number), field, "bad-range", given = number, min = range.start(), max = range.end());
-    Ok(())
-}
-
-pub fn check_count(field: &str, count: usize, max: usize) -> Result<(), Mistake> {
-    require!(count <= max, field, "bad-count", given = count, max = max);
     Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::mistake;
 
     fn milk() -> Item {
         Item::new(ItemCode("MILK".to_owned()), "Milk 1 l".to_owned(), Money::from_minor(8990), VatRate::None)

@@ -30,5 +30,6 @@ pub mod rights;
 pub mod rounding;
 pub mod shift;
 pub mod tender;
+pub mod validation;
 pub mod vat;
 pub mod word;

@@ -13,16 +13,3 @@ pub const QUANTITY_MAX: Quantity = Quantity::from_thousandths(99_999_999);
 pub const DISCOUNTS_MAX: usize = 100;
 /// Most tenders of one receipt: what a fiscal receipt can list.
 pub const TENDERS_MAX: usize = 16;
-
-/// Fails with `sentence`, which names the field and what is wrong with it, unless `is_right`.
-pub fn ensure(is_right: bool, sentence: impl FnOnce() -> String) -> Result<(), String> {
-    if is_right { Ok(()) } else { Err(sentence()) }
-}
-
-pub fn ensure_amount(field: &str, amount: Money, highest: Money) -> Result<(), String> {
-    ensure((Money::ZERO..=highest).contains(&amount), || format!("{field}: {amount} is not between 0 and {highest}"))
-}
-
-pub fn ensure_count(field: &str, count: usize, most: usize) -> Result<(), String> {
-    ensure(count <= most, || format!("{field}: {count} are more than the {most} allowed"))
-}

@@ -13,13 +13,7 @@ use std::sync::LazyLock;
 
 use web::texts::{Language, Texts, Words};
 
-pub static TEXTS: LazyLock<Texts> = LazyLock::new(|| {
-    Texts::new([
-        include_str!("../locales/en/accounts.ftl"),
-        include_str!("../locales/ru/accounts.ftl"),
-        include_str!("../locales/uk/accounts.ftl"),
-    ])
-});
+pub static TEXTS: LazyLock<Texts> = web::locales!("accounts.ftl");
 
 /// For everything that is not a page.
 pub fn english() -> Words {

@@ -7,8 +7,8 @@
 //! count u32, one code per transfer. Questions may follow each other without waiting; their answers come in their
 //! order, each after the commit.
 
+use std::io;
 use std::sync::Arc;
-use std::{fmt, io};
 
 use domain::ledger::transfer::Transfer;
 use domain::ledger::{Code, TransferId, decode};

@@ -3,8 +3,8 @@
 //! A form's state is the name-value pairs that the browser sends, so a refused form is redrawn as it was filled in.
 
 use askama::Template;
-use domain::item::Mistake;
 use domain::money::Money;
+use domain::validation::Mistake;
 use serde_json::{Map, Value};
 
 use crate::refusal::Refusal;

@@ -12,13 +12,7 @@ use web::texts::{FluentValue, Texts as Files, Words, grouped};
 
 use super::screen::Refusal;
 
-static FILES: LazyLock<Files> = LazyLock::new(|| {
-    Files::new([
-        include_str!("../../locales/en/till.ftl"),
-        include_str!("../../locales/ru/till.ftl"),
-        include_str!("../../locales/uk/till.ftl"),
-    ])
-});
+static FILES: LazyLock<Files> = web::locales!("till.ftl");
 
 /// How many characters of a refused code are shown: a whole marking code would leave no room for the reason.
 const SUBJECT_CHARS_MAX: usize = 20;

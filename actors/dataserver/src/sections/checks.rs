@@ -1,8 +1,9 @@
 //! Validation of each section. Limits are generous: they catch mistakes and do not set policy.
 
-use domain::item::{Mistake, check_amount, check_code, check_count, check_range, is_plain};
+use domain::item::check_code;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
+use domain::validation::{Mistake, check_amount, check_count, check_range, is_plain};
 use domain::word::word_of;
 use domain::{loyalty, require};
 use messages::codec::to_body;

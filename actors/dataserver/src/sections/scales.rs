@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use domain::item::{GROUP_CHARS_MAX, Mistake, check_code, check_count, is_plain};
+use domain::item::{GROUP_CHARS_MAX, check_code};
 use domain::require;
+use domain::validation::{Mistake, check_count, is_plain};
 use messages::v1::scales::{ScaleDepartment, Scales};
 
 use super::checks::Check;

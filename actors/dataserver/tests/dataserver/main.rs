@@ -49,7 +49,7 @@ impl Hq {
             counter.fetch_add(1, Ordering::Relaxed);
         });
         let mut tree = Tree::new("hq");
-        let (publisher, imports) = dataserver::tree::grow(&mut tree, &database, &clock, bell);
+        let (publisher, imports) = dataserver::tree::publisher(&mut tree, &database, &clock, bell);
         let node = tree.start().await;
         Hq { folder, database, clock, publisher, imports, rings, node }
     }

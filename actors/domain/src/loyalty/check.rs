@@ -5,8 +5,8 @@ use chrono::NaiveDate;
 use super::burn::WHOLE_HUNDREDTHS;
 use super::gift::{GiftRules, PREFIX_DIGITS_MAX};
 use super::{BurnRule, EarnRule, Expiry, Give, POINTS_MAX, Programme, Tiers, When};
-use crate::item::{Mistake, check_amount, check_count, check_range, is_plain};
 use crate::money::{MONEY_SCALE, Money};
+use crate::validation::{Mistake, check_amount, check_count, check_range, is_plain};
 use crate::{mistake, require};
 
 /// Versions of all programmes, current and future. A longer list must contain obsolete ones.

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, NaiveTime, Weekday};
 use domain::ids::ItemCode;
-use domain::item::Mistake;
 use domain::loyalty::{
     Award, BirthdayWindow, BurnRefusal, BurnRule, Campaign, EarnRule, Expiry, Facts, Give, Given, Goods, Line,
     Programme, Sold, Stacking, Tier, When, burn_max, check_all, earn, expires_on, programme_on, spread_burn, take_back,
@@ -12,6 +11,7 @@ use domain::loyalty::{
 use domain::mistake;
 use domain::money::Money;
 use domain::quantity::Quantity;
+use domain::validation::Mistake;
 
 pub(crate) fn money(text: &str) -> Money {
     text.parse().expect("money")

@@ -64,7 +64,7 @@ async fn a_refusal_is_in_the_language_of_the_visitor() {
         (answer.status(), text(answer.into_body()).await)
     };
     for (path, status, english, russian) in [
-        ("/sales", StatusCode::FORBIDDEN, "the right &#34;view sales&#34; is missing", "нет права «view sales»"),
+        ("/sales", StatusCode::FORBIDDEN, "the right &#34;view sales&#34; is missing", "нет права «просмотр продаж»"),
         ("/accounts", StatusCode::INTERNAL_SERVER_ERROR, "Something failed here", "Произошёл сбой"),
         ("/nowhere", StatusCode::NOT_FOUND, "There is no such page here.", "Здесь нет такой страницы."),
     ] {
