@@ -24,8 +24,8 @@ use web::rights::Role;
 use crate::sandbox::{FIXTURE, eventually, in_system, run};
 
 const SALES: &str = r#"
-{"do":"receipt","lines":[{"code":"COFFEE","quantity":"1"}],"tenders":[{"tender":"cash"}]}
-{"do":"receipt","lines":[{"code":"MILK","quantity":"1"}],"tenders":[{"tender":"cash"}]}
+{"do":"receipt","lines":[{"code":"COFFEE","quantity":"1"}],"tenders":[{"tender":"cash","amount":"349.00"}]}
+{"do":"receipt","lines":[{"code":"MILK","quantity":"1"}],"tenders":[{"tender":"cash","amount":"89.90"}]}
 "#;
 
 fn with_example<N>(mut features: Vec<Feature<N>>) -> Vec<Feature<N>> {

@@ -128,6 +128,6 @@ pub fn housekeeping(tree: &mut Tree, folder: &Path, database: &Database) {
     let writer = database.writer.clone();
     if writer.get_database_backend() == DbBackend::Postgres {
         let partition = async move || migrations::months::keep(&writer).await;
-        tree.child(Chore::spec("database/months", Duration::ZERO, PARTITION_EVERY, partition));
+        tree.child(Chore::spec("database/months", Duration::ZERO, PARTITION_EVERY, partition).kind("month_keeper"));
     }
 }

@@ -145,6 +145,11 @@ impl<A: 'static> ChildSpec<A> {
         ChildSpec::new(path, kind, move || std::future::ready(Ok(build())))
     }
 
+    /// The kind is a label of the child's metrics, so it must stay the same between versions.
+    pub fn kind(self, kind: &'static str) -> ChildSpec<A> {
+        ChildSpec { kind, ..self }
+    }
+
     pub fn restart(mut self, restart: Restart) -> ChildSpec<A> {
         self.policy.restart = restart;
         self
