@@ -4,7 +4,7 @@ mod accounts;
 mod customers;
 mod goods;
 mod scales;
-mod shopper;
+pub mod shopper;
 mod summary;
 
 use std::collections::BTreeMap;

@@ -22,10 +22,10 @@ const BASKET_LINES_MAX: usize = 12;
 
 /// How many seconds of shop time pass in one second of the demonstration: every pause is divided by this.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Pace(pub(super) u32);
+pub struct Pace(pub u32);
 
 /// Work the till until the task is dropped. Returns only if the till has a problem that a shopper cannot resolve.
-pub(super) async fn work(till: ActorRef<TillCommand>, seed: u64, pace: Pace) -> anyhow::Error {
+pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: Pace) -> anyhow::Error {
     let random = StdRng::seed_from_u64(seed);
     let mut shopper = Shopper { till, random, pace, goods: goods::items(), last: None, gift: None };
     loop {
@@ -36,6 +36,7 @@ pub(super) async fn work(till: ActorRef<TillCommand>, seed: u64, pace: Pace) -> 
         }
         match shopper.serve().await {
             Ok(()) => {}
+            Err(Trouble::Till(error)) if error.code() == "shift_expired" => shopper.close_expired_shift().await,
             Err(error) if error.passes() => shopper.pause(2_000).await,
             Err(error) => return error.into(),
         }
@@ -84,6 +85,14 @@ impl Shopper {
             Ok(_) => Ok(()),
             Err(Trouble::Till(TillError::Refused { code, .. })) if code == "shift_open" => Ok(()),
             Err(error) => Err(error),
+        }
+    }
+
+    /// The demo keeps its data, so it may find a shift from another day, with a receipt still open.
+    async fn close_expired_shift(&self) {
+        self.ask(TillCommand::Cancel).await.ok();
+        if let Err(error) = self.ask(TillCommand::CloseShift { counted: None }).await {
+            tracing::warn!(%error, "an expired shift cannot be closed");
         }
     }
 
