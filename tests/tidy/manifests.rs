@@ -14,6 +14,7 @@ const FRAME: &[&str] = &[
     "messages",
     "runtime",
     "link",
+    "sheets",
     "web",
     "program",
     "devices",
@@ -34,15 +35,15 @@ fn layer(name: &str) -> &str {
 /// Which of our crates a crate may use. `None`: all of them.
 fn allowed(name: &str) -> Option<Vec<&'static str>> {
     let kits_and = |more: &[&'static str]| {
-        [&["domain", "messages", "runtime", "link", "web", "program", "migrations"], more].concat()
+        [&["domain", "messages", "runtime", "link", "sheets", "web", "program", "migrations"], more].concat()
     };
     Some(match name {
         "domain" | "migrations" => vec![],
-        "messages" | "devices" => vec!["domain"],
+        "messages" | "devices" | "sheets" => vec!["domain"],
         "runtime" => vec!["messages"],
         "link" => vec!["domain", "messages", "runtime", "migrations"],
-        "web" => vec!["domain", "messages", "runtime"],
-        "program" => vec!["runtime", "link", "web", "migrations"],
+        "web" => vec!["domain", "messages", "runtime", "sheets"],
+        "program" => vec!["runtime", "link", "sheets", "web", "migrations"],
         "tests" => return None,
         "hq-node" => kits_and(&["devices", FEATURE]),
         "store-node" => kits_and(&["devices", FEATURE, "hq-node"]),
@@ -54,6 +55,7 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
 /// External crates that only certain crates of ours may use.
 const HOMES: &[(&str, &[&str])] = &[
     ("actix-web", &["web", "link", FEATURE, "hq-node", "store-node", "tests"]),
+    ("calamine", &["sheets"]),
     ("serialport", &["devices"]),
     ("ratatui", &["store-node", "tests"]),
     ("crossterm", &["store-node", "tests"]),

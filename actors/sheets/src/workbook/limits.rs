@@ -1,0 +1,95 @@
+//! Measures a workbook before it is parsed: a small file can unpack to more than the memory holds.
+
+use std::fs::File;
+use std::io::{BufRead, BufReader, Read};
+
+use domain::require;
+use domain::validation::Mistake;
+use zip::ZipArchive;
+
+use super::damaged;
+use crate::{ROW_BYTES_MAX, too_large};
+
+/// All XML of a workbook: a million rows of a dozen cells.
+const UNPACKED_BYTES_MAX: u64 = 512 << 20;
+/// The shared texts, which stay in memory. A text has four tags.
+const TEXTS_MAX: Size = Size { bytes: 128 << 20, tags: 16_000_000 };
+/// Styles and the list of worksheets, which take much more memory than their XML.
+const STRUCTURE_MAX: Size = Size { bytes: 32 << 20, tags: 500_000 };
+const XLS_BYTES_MAX: u64 = 32 << 20;
+/// Rows times columns over all worksheets of an XLS file, where an empty cell takes memory too.
+const XLS_CELLS_MAX: usize = 2_000_000;
+
+struct Size {
+    bytes: u64,
+    tags: usize,
+}
+
+pub(super) fn check_xlsx(file: &File) -> Result<(), Mistake> {
+    let mut archive = ZipArchive::new(BufReader::new(file)).map_err(damaged)?;
+    let mut unpacked = 0_u64;
+    for index in 0..archive.len() {
+        let part = archive.by_index(index).map_err(damaged)?;
+        let name = part.name().map_err(damaged)?.to_lowercase();
+        let max = match name.rsplit(['/', '\\']).next().unwrap_or_default() {
+            "sharedstrings.xml" => TEXTS_MAX,
+            "styles.xml" | "workbook.xml" | "workbook.xml.rels" => STRUCTURE_MAX,
+            _ if name.contains("media/") => continue,
+            _ => Size { bytes: UNPACKED_BYTES_MAX, tags: usize::MAX },
+        };
+        let bytes = part.size();
+        unpacked = unpacked.saturating_add(bytes);
+        require!(bytes <= max.bytes && unpacked <= UNPACKED_BYTES_MAX, "", "bad-sheet-unpacked");
+        check_part(part, &Size { bytes, ..max })?;
+    }
+    Ok(())
+}
+
+/// Unpack a part without keeping it: its declared size may be wrong, and the parser holds each text whole.
+fn check_part(part: impl Read, max: &Size) -> Result<(), Mistake> {
+    let mut input = BufReader::with_capacity(64 << 10, part);
+    let (mut seen, mut text_bytes) = (Size { bytes: 0, tags: 0 }, 0);
+    loop {
+        let chunk = input.fill_buf().map_err(damaged)?;
+        let (length, tags) = (chunk.len(), chunk.iter().filter(|byte| **byte == b'<').count());
+        if length == 0 {
+            return Ok(());
+        }
+        seen = Size { bytes: seen.bytes + length as u64, tags: seen.tags + tags };
+        text_bytes = if tags == 0 { text_bytes + length } else { 0 };
+        require!(seen.bytes <= max.bytes && seen.tags <= max.tags, "", "bad-sheet-unpacked");
+        require!(text_bytes <= ROW_BYTES_MAX, "", "bad-sheet-line-length", max = ROW_BYTES_MAX >> 20);
+        input.consume(length);
+    }
+}
+
+pub(super) fn check_xls(file: &File, bytes: u64) -> Result<(), Mistake> {
+    /// Records that begin with a row and a column: Formula, RString, LabelSst, Number, Label, BoolErr, RK.
+    const CELLS: [usize; 7] = [0x06, 0xD6, 0xFD, 0x203, 0x204, 0x205, 0x27E];
+    /// MulRk, which ends with its last column.
+    const NUMBERS: usize = 0xBD;
+    const END_OF_SHEET: usize = 0x0A;
+
+    if bytes > XLS_BYTES_MAX {
+        return Err(too_large(XLS_BYTES_MAX));
+    }
+    let mut container = cfb::CompoundFile::open(BufReader::new(file)).map_err(damaged)?;
+    let stream = container.open_stream("Workbook").or_else(|_| container.open_stream("Book")).map_err(damaged)?;
+    let mut records = Vec::new();
+    stream.take(XLS_BYTES_MAX).read_to_end(&mut records).map_err(damaged)?;
+    let word =
+        |at: usize| records.get(at..at + 2).map_or(0, |pair| usize::from(u16::from_le_bytes([pair[0], pair[1]])));
+    let (mut at, mut cells_before, mut rows, mut columns) = (0, 0, 0, 0);
+    while at < records.len() {
+        let (kind, body, end) = (word(at), at + 4, at + 4 + word(at + 2));
+        if kind == NUMBERS || CELLS.contains(&kind) {
+            rows = rows.max(word(body) + 1);
+            columns = columns.max(word(if kind == NUMBERS { end - 2 } else { body + 2 }) + 1);
+            require!(cells_before + rows * columns <= XLS_CELLS_MAX, "", "bad-sheet-unpacked");
+        } else if kind == END_OF_SHEET {
+            (cells_before, rows, columns) = (cells_before + rows * columns, 0, 0);
+        }
+        at = end;
+    }
+    Ok(())
+}
