@@ -1,6 +1,8 @@
 //! The pages of a store server over HTTP: who may see them, what they show, and what their forms do.
 
 mod days;
+mod reports;
+mod states;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -63,6 +65,7 @@ impl Store {
             articles_per_second_max: None,
             timing: Timing::default(),
         };
+        options.admin_password = Some(PASSWORD.to_owned());
         options.scales = BTreeMap::from([(store.clone(), vec![scale])]);
         let mut chain = Chain::start(options).await.expect("a chain");
         chain.ensure_store(&store).await.expect("a store");
@@ -94,6 +97,12 @@ impl Store {
         let request = self.post("/sign-in", "", &form).send().await.expect("an answer");
         let set = request.headers().get(SET_COOKIE).expect("a session").to_str().expect("text");
         set.split(';').next().expect("a cookie").to_owned()
+    }
+
+    /// Point the browser at the head office from now on, and sign in there.
+    async fn go_to_hq(&mut self) -> String {
+        self.at = format!("http://{}", self.chain.hq().expect("a head office").addr());
+        self.sign_in("admin").await
     }
 
     fn post(&self, path: &str, session: &str, form: &str) -> RequestBuilder {
@@ -170,6 +179,7 @@ fn a_store_administrator_sees_scales_prints_labels_and_hangs_them() {
         eventually("the scale is loaded", PATIENCE, async || (store.device.count() == 2).then_some(())).await;
         let strange = store.post("/scales/deli", &session, "do=dance").send().await.expect("an answer");
         assert_eq!(strange.status(), StatusCode::BAD_REQUEST);
+        assert!(strange.text().await.expect("a page").contains("<summary>Clear the scale</summary>"));
 
         // A price changes: its label is printed and hung. Changes after the sheet was drawn do not count as hung.
         labels_known(&store.chain, &store.store).await;
@@ -178,7 +188,8 @@ fn a_store_administrator_sees_scales_prints_labels_and_hangs_them() {
         let next = store.ask(Method::GET, "/labels/next", &session).send().await.expect("an answer");
         let sheet = next.headers()[LOCATION].to_str().expect("text").to_owned();
         let query = sheet.split_once('?').expect("a sheet says what it is").1.to_owned();
-        assert!(store.page(&sheet, &session).await.contains("They hang"));
+        assert!(store.page(&sheet, &session).await.contains("<summary>Labels replaced</summary>"));
+        assert!(store.page("/labels", &session).await.contains("1 label to replace."));
         let drawn = store.page(&format!("/labels/sheet.svg?{query}"), &session).await;
         assert!(drawn.contains("110.00") && drawn.contains("W 1"), "{drawn}");
         store.chain.put_items(vec![item(1, "Cheese", 12_000)]).await.expect("goods");
@@ -188,7 +199,9 @@ fn a_store_administrator_sees_scales_prints_labels_and_hangs_them() {
             (old.await.expect("an answer").status() != StatusCode::OK).then_some(())
         })
         .await;
-        store.post("/labels", &session, &query).send().await.expect("an answer");
+        let stale = store.post("/labels", &session, &query).send().await.expect("an answer");
+        assert_eq!(stale.status(), StatusCode::CONFLICT);
+        assert!(stale.text().await.expect("a page").contains("changed after this sheet was printed"));
         assert!(store.page("/labels", &session).await.contains("W 1"), "the old sheet hangs no new price");
         let next = store.ask(Method::GET, "/labels/next", &session).send().await.expect("an answer");
         let query = next.headers()[LOCATION].to_str().expect("text").split_once('?').expect("a sheet").1.to_owned();

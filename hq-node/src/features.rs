@@ -31,7 +31,7 @@ pub fn all() -> Vec<Feature<Ground>> {
     ]
 }
 
-/// `trade/watch` reads the trade for the pages. While it restarts they show what they had.
+/// `trade/watch` reads the trade for the pages. While it is down they say that their data is out of date.
 fn trade(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
     if ground.settings.does(ProcessRole::Web) {
         let cluster = ground.cluster.clone();
@@ -45,6 +45,7 @@ fn trade(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
         };
         host.tree.group("trade", Strategy::OneForOne);
         host.tree.child(ChildSpec::of("trade/watch", "trade_watch", move || TradeWatch::new(ports.clone())));
+        host.tree.child(backoffice::voids::backfill(host.database.clone()));
     }
     let (reader, clock, now) = (host.database.reader.clone(), host.clock.clone(), ground.trade.subscribe());
     Ok(Some(backoffice::pages::pages(Trade { reader, clock, now, compare: Some(links.reference()) })))
@@ -65,7 +66,7 @@ fn accounts(host: &mut Host, ground: &Ground) -> Grown {
     let (root, clock) = (ground.accounts.clone(), host.clock.clone());
     host.answer = Arc::new(RootAnswers::new(root.clone(), Some(host.answer.clone())));
     let tier = tiers::port(host.database.reader.clone(), clock.clone());
-    Ok(Some(processing::pages::pages(Accounts { root, clock, tier })))
+    Ok(Some(processing::pages::pages(Accounts { root, clock, tier, uploads: processing::pages::Uploads::default() })))
 }
 
 /// | path | what it is | when it fails |

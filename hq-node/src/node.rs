@@ -38,8 +38,8 @@ const HTTP_THREADS: usize = 2;
 /// If the accounts are not open by then, another process keeps them, or they will open later.
 const ACCOUNTS_WITHIN: Duration = Duration::from_secs(3);
 /// A JSON body has room for ten thousand items; a form for a template of 20,000 bytes, all of them escaped, and two
-/// hundred keys.
-const LIMITS: Limits = Limits { json_bytes_max: 16 * 1024 * 1024, form_bytes_max: 128 * 1024 };
+/// hundred keys, with their old values.
+const LIMITS: Limits = Limits { json_bytes_max: 16 * 1024 * 1024, form_bytes_max: 1024 * 1024 };
 /// The session cookie for this kind of node.
 const COOKIE: &str = "openstore_hq";
 
@@ -100,7 +100,9 @@ impl HqNode {
         };
         let ops = OpsState::new(node.clone(), ops_token, |_| {}).needing(answering(&database));
         let machines = settings.machines.iter();
-        let machines = machines.map(|known| ApiToken::new(&known.machine, &known.token, known.role)).collect();
+        let machines = machines
+            .map(|known| ApiToken::new(&known.machine, &known.token, known.role).bound_to(known.stores.clone()))
+            .collect();
         let is_encrypted = settings.link.is_encrypted();
         let https = settings.https || is_encrypted;
         let doors = Doors::new(PeopleTable::new(database.clone()), machines, COOKIE, https);

@@ -47,6 +47,8 @@ pub mod shelf_label_head;
 pub mod shift;
 pub mod till_state;
 pub mod user_account;
+pub mod void_backlog;
+pub mod voided_line;
 
 /// No relations are declared: queries spell out their joins, so an entity needs no code for other tables.
 #[derive(Clone, Copy, Debug, EnumIter)]

@@ -28,6 +28,9 @@ pub mod m20261128_identity;
 pub mod m20261128_recovery;
 pub mod m20261129_months;
 pub mod m20261220_due;
+pub mod m20261225_imports;
+pub mod m20261225_user_stores;
+pub mod m20261225_voids;
 pub mod months;
 #[cfg(feature = "scratch")]
 pub mod scratch;
@@ -81,6 +84,9 @@ impl MigratorTrait for ServerMigrator {
             Box::new(m20261128_identity::Migration),
             Box::new(m20261129_months::Migration),
             Box::new(m20261220_due::Migration),
+            Box::new(m20261225_imports::Migration),
+            Box::new(m20261225_user_stores::Migration),
+            Box::new(m20261225_voids::Migration),
         ]
     }
 }

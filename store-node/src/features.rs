@@ -1,7 +1,5 @@
 //! The features of a store server, and what each needs from the others.
 
-use std::sync::Arc;
-
 use backoffice::pages::days::{self, Days};
 use program::feature::{Feature, Grown, Host, Links};
 use scales::ScalesGround;
@@ -11,7 +9,7 @@ use crate::tree::Ground;
 
 /// One row per feature, in the order of the menu and of `--help`.
 pub fn all() -> Vec<Feature<Ground>> {
-    vec![Feature::new(accounts), Feature::after_links(scales), Feature::new(business_days)]
+    vec![Feature::new(accounts), Feature::after_links(scales), Feature::after_links(business_days)]
 }
 
 fn accounts(host: &mut Host, ground: &Ground) -> Grown {
@@ -35,8 +33,7 @@ fn scales(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
     Ok(Some(scales::pages::pages(Shelves { store, reader, clock, shop: ground.shop.subscribe(), scales })))
 }
 
-fn business_days(host: &mut Host, ground: &Ground) -> Grown {
-    let (store, shop) = (ground.parts.store.clone(), ground.shop.subscribe());
-    let tills = Arc::new(move || shop.borrow().tills.clone());
-    Ok(Some(days::pages(Days { store, database: host.database.clone(), clock: host.clock.clone(), tills })))
+fn business_days(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
+    let (store, links) = (ground.parts.store.clone(), links.reference());
+    Ok(Some(days::pages(Days { store, database: host.database.clone(), clock: host.clock.clone(), links })))
 }

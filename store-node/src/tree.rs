@@ -182,7 +182,10 @@ pub async fn server(
     let (links, site) = host.grow(&format!("Store {store}"), features, &ground, |host| {
         let build = host.downlinks(DownlinkSettings::new(me).datasets(&DATASETS), ground.parts.admit.clone());
         host.tree.group("tills", Strategy::OneForOne);
-        host.tree.child(ChildSpec::of("tills/downlinks", "downlinks", move || build().waits_for(compared.clone())))
+        let links =
+            host.tree.child(ChildSpec::of("tills/downlinks", "downlinks", move || build().waits_for(compared.clone())));
+        host.tree.child(link::presence::reporter(links.reference(), uplink.reference()));
+        links
     })?;
     Ok(ServerNode {
         node: host.tree.start().await,

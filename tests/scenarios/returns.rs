@@ -24,7 +24,7 @@ fn retail_s42_two_tills_that_take_the_last_piece_back_are_named() {
 "#,
         async |chain| {
             let database = chain.hq().expect("a head office").database().clone();
-            let found = backoffice::incidents::newest(&database.reader, 10).await.expect("incidents");
+            let found = backoffice::incidents::newest(&database.reader, None, 10).await.expect("incidents");
             assert_eq!(found.len(), 1, "{found:?}");
             assert_eq!(found[0].kind, "returned_more_than_sold");
             let text = &found[0].text;

@@ -14,23 +14,23 @@ use crate::sandbox::{numbered_without_a_gap, sales};
 const TILLS: [TillId; 3] = [TillId(1), TillId(2), TillId(3)];
 const AWAY: TillId = TillId(3);
 
-fn at(day: u32, hour: u32) -> DateTime<FixedOffset> {
+pub(super) fn at(day: u32, hour: u32) -> DateTime<FixedOffset> {
     format!("2026-06-{day:02}T{hour:02}:00:00+03:00").parse().expect("a time")
 }
 
 impl Store {
-    async fn give(&self, till: TillId, command: TillCommand) {
+    pub(super) async fn give(&self, till: TillId, command: TillCommand) {
         let done = self.chain.ask(&self.store, till, PATIENCE, command).await.expect("the till answers");
         done.expect("the till does it");
     }
 
-    async fn open_shift(&self, till: TillId) {
+    pub(super) async fn open_shift(&self, till: TillId) {
         let operator = OperatorNumber("7".to_owned());
         self.give(till, TillCommand::OpenShift { operator, pin: String::new(), float: Money::ZERO }).await;
     }
 
     /// Close receipts of 10.00.
-    async fn sells(&self, till: TillId, receipts: u32) {
+    pub(super) async fn sells(&self, till: TillId, receipts: u32) {
         let amount = Money::from_minor(1_000);
         for _ in 0..receipts {
             let line = WholeLine {
@@ -46,7 +46,7 @@ impl Store {
         }
     }
 
-    async fn close_shift(&self, till: TillId, receipts: i64) {
+    pub(super) async fn close_shift(&self, till: TillId, receipts: i64) {
         let counted = Some(Money::from_minor(1_000 * receipts).into());
         self.give(till, TillCommand::CloseShift { counted }).await;
     }
@@ -72,7 +72,7 @@ impl Store {
 }
 
 /// The cells of the table row that begins with these cells.
-fn row<'a>(page: &'a str, begins: &str) -> Vec<&'a str> {
+pub(super) fn row<'a>(page: &'a str, begins: &str) -> Vec<&'a str> {
     let rows = page.split("<tr").map(|row| row.split("</tr>").next().unwrap_or_default());
     let mut cells = rows.map(|row| {
         let parts = row.split("</t").filter_map(|cell| cell.rsplit_once('>').map(|(_, text)| text.trim()));
@@ -109,11 +109,12 @@ fn retail_s57_a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_
         assert_eq!(store.close_day(&session, "2026-06-01").await.0, StatusCode::SEE_OTHER);
         let page = store.page("/days?closed=2026-06-01", &session).await;
         assert!(page.contains("Business day 2026-06-01 is closed."), "{page}");
-        assert_eq!(row(&page, "2026-06-01")[2..], ["store_admin", "not 3", "60.00", "0.00"]);
-        assert!(page.contains("Nothing came to a day after it was closed."));
+        assert_eq!(row(&page, "2026-06-01")[2..], ["store_admin", "missing: 3", "60.00", "0.00"]);
+        assert!(page.contains("No corrections."));
         for (day, why) in [("2026-06-01", "is closed already"), ("2026-06-02", "has not begun")] {
             let (status, said) = store.close_day(&session, day).await;
             assert!(status == StatusCode::UNPROCESSABLE_ENTITY && said.contains(why), "{said}");
+            assert!(said.contains(&format!("value=\"{day}\"")) && said.contains("cannot be reopened"), "{said}");
         }
 
         // It is offline for sixteen days, on which the others work.
@@ -137,7 +138,7 @@ fn retail_s57_a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_
             ["2026-06-01", "3", "not reported", "2", "5", "20.00", "50.00", "30.00"]
         );
         let day = store.page("/days", &session).await;
-        assert_eq!(row(&day, "2026-06-01")[2..], ["store_admin", "not 3", "60.00", "30.00"], "as it was closed");
+        assert_eq!(row(&day, "2026-06-01")[2..], ["store_admin", "missing: 3", "60.00", "30.00"], "as it was closed");
         assert!(row(&page, "2026-06-17 3").is_empty(), "no other day is corrected");
         store.chain.set_time(None, at(18, 9));
         store.open_shift(AWAY).await;

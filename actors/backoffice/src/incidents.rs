@@ -1,13 +1,10 @@
 //! Incidents: irregular documents that were accepted and need review.
 
 use migrations::entity::incident::{Column, Entity, Model};
-use sea_orm::{DatabaseConnection, DbErr, EntityTrait, PaginatorTrait, QueryOrder, QuerySelect};
+use sea_orm::{ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
-pub async fn count(database: &DatabaseConnection) -> Result<u64, DbErr> {
-    Entity::find().count(database).await
-}
-
-/// The newest first.
-pub async fn newest(database: &DatabaseConnection, limit: u64) -> Result<Vec<Model>, DbErr> {
-    Entity::find().order_by_desc(Column::AtMs).limit(limit).all(database).await
+/// The newest first, of `stores` or of all.
+pub async fn newest(database: &DatabaseConnection, stores: Option<Vec<&str>>, limit: u64) -> Result<Vec<Model>, DbErr> {
+    let of_stores = Condition::all().add_option(stores.map(|codes| Column::Store.is_in(codes)));
+    Entity::find().filter(of_stores).order_by_desc(Column::AtMs).limit(limit).all(database).await
 }

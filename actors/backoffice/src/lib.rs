@@ -33,3 +33,4 @@ pub mod sign_in;
 pub mod tills;
 pub mod today;
 mod totals;
+pub mod voids;

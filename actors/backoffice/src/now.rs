@@ -3,28 +3,31 @@
 //! It has no persistent state: a restart reads everything again. It refreshes after each commit of the link and every
 //! few seconds. Watchers get the latest view and may skip intermediate ones.
 
+pub mod view;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use actix::Message;
-use chrono::{FixedOffset, NaiveDate};
+use chrono::{FixedOffset, NaiveDate, Utc};
 use link::admit::TokenTable;
 use link::bell::Bell;
-use link::downlinks::{PeerStatus, Status};
+use link::downlinks::{PeerStatus, Status, refresh_peers};
 use link::gate::nodes::NodeTable;
-use link::inbox::parked;
+use link::presence::Presence;
 use migrations::database::Database;
+use migrations::entity::{inbox_cursor, incident, parked};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::spec::StartError;
-use sea_orm::DbErr;
+use sea_orm::sea_query::Expr;
+use sea_orm::{DatabaseConnection, DbErr, EntityTrait, QuerySelect};
 use serde::Serialize;
 use tokio::sync::watch;
 
 use crate::days::Sold;
-use crate::incidents;
 use crate::tills::{self, TillState};
 use crate::today::Today;
 
@@ -36,57 +39,58 @@ const GATHER: Duration = Duration::from_millis(500);
 const PAUSE_TIMES: u32 = 20;
 /// All totals are reloaded once in this many refreshes, because a rebuild changes them without any till activity.
 const ALL_AGAIN: u64 = 100;
-/// If the link actor takes longer to answer, its last status is shown.
-const ASK_WITHIN: Duration = Duration::from_secs(1);
+/// A snapshot is out of date when the next one is this late.
+const GRACE: Duration = Duration::from_secs(15);
 
 /// A store as the head office sees it now.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StoreNow {
     pub code: String,
+    /// `None` if it has not connected since the head office started.
     pub link: Option<PeerStatus>,
+    /// How many of its documents are here, and when the last one arrived.
+    pub received: Option<inbox_cursor::Model>,
     pub tills: Vec<TillState>,
     /// The store's current business day.
     pub day: NaiveDate,
-    pub sold: Sold,
+    /// Keyed by the store's local hour.
+    pub by_hour: BTreeMap<i64, Sold>,
 }
 
 impl StoreNow {
-    pub fn is_online(&self) -> bool {
+    fn is_online(&self) -> bool {
         self.link.as_ref().is_some_and(|link| link.connected)
     }
 
-    /// How many of its documents have not arrived yet, as far as is known.
+    /// How many of its documents are known not to have arrived. An offline store may hold more.
     pub fn unsent(&self) -> u64 {
-        self.link.as_ref().map_or(0, |link| link.lag + link.pending)
+        self.link.as_ref().map_or(0, |link| link.lag)
+    }
+
+    pub fn sold(&self) -> Sold {
+        self.by_hour.values().copied().sum()
+    }
+
+    fn presence(&self) -> Option<&Presence> {
+        self.link.as_ref()?.presence.as_ref()
     }
 }
 
 /// A snapshot of the whole chain.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TradeNow {
-    /// The earliest and latest current business day among the stores.
-    pub days: (NaiveDate, NaiveDate),
+    /// When it was taken, by the machine's clock.
+    pub at_ms: i64,
+    /// After this moment it says nothing about who is online.
+    pub valid_until_ms: i64,
     pub offset_s: i32,
-    /// Keyed by each store's local hour.
-    pub by_hour: BTreeMap<i64, Sold>,
     pub stores: Vec<StoreNow>,
-    pub incidents: u64,
-    pub parked: u64,
+    /// Counts by store.
+    incidents: Vec<(String, i64)>,
+    parked: Vec<(String, i64)>,
 }
 
 impl TradeNow {
-    pub fn sold(&self) -> Sold {
-        self.by_hour.values().copied().sum()
-    }
-
-    pub fn online(&self) -> usize {
-        self.stores.iter().filter(|store| store.is_online()).count()
-    }
-
-    pub fn unsent(&self) -> u64 {
-        self.stores.iter().map(StoreNow::unsent).sum()
-    }
-
     pub fn offset(&self) -> FixedOffset {
         FixedOffset::east_opt(self.offset_s).unwrap_or(FixedOffset::east_opt(0).expect("zero is an offset"))
     }
@@ -109,6 +113,8 @@ pub struct TradePorts {
 pub struct TradeWatch {
     ports: TradePorts,
     today: Today,
+    /// The links of this process.
+    links: Vec<PeerStatus>,
     looks: u64,
     last_error: Option<String>,
 }
@@ -130,7 +136,7 @@ struct Look;
 
 impl TradeWatch {
     pub fn new(ports: TradePorts) -> TradeWatch {
-        TradeWatch { ports, today: Today::default(), looks: 0, last_error: None }
+        TradeWatch { ports, today: Today::default(), links: Vec::new(), looks: 0, last_error: None }
     }
 }
 
@@ -151,14 +157,18 @@ impl Actor for TradeWatch {
         Ok(())
     }
 
+    async fn stopping(&mut self) {
+        self.ports.view.send_modify(|now| Arc::make_mut(now).valid_until_ms = 0);
+    }
+
     fn observe(&self) -> TradeWatchState {
         let now = self.ports.view.borrow().clone();
         TradeWatchState {
             looks: self.looks,
             viewers: self.ports.view.receiver_count(),
             stores: now.stores.len(),
-            online: now.online(),
-            unsent: now.unsent(),
+            online: now.stores.iter().filter(|store| store.is_online()).count(),
+            unsent: now.stores.iter().map(StoreNow::unsent).sum(),
             last_error: self.last_error.clone(),
         }
     }
@@ -166,19 +176,21 @@ impl Actor for TradeWatch {
 
 impl Handle<Look> for TradeWatch {
     async fn handle(&mut self, _: Look, _: &Scope<TradeWatch>) {
+        let began = Instant::now();
         self.looks += 1;
         if self.looks.is_multiple_of(ALL_AGAIN) {
             self.today = Today::default();
         }
-        let links = match self.ports.links.ask_within(ASK_WITHIN, Status).await {
-            Ok(status) => status.peers,
-            Err(_) => self.ports.view.borrow().stores.iter().filter_map(|store| store.link.clone()).collect(),
-        };
-        let links = links.into_iter().chain((self.ports.elsewhere)()).collect();
+        if !refresh_peers(&self.ports.links, &mut self.links).await {
+            self.last_error = Some("the link actor does not answer".to_owned());
+            return;
+        }
+        let links = self.links.iter().cloned().chain((self.ports.elsewhere)()).collect();
         match look(&self.ports.database, &self.ports.clock, &mut self.today, links).await {
             Ok(now) => {
                 self.last_error = None;
-                self.ports.view.send_if_modified(|seen| std::mem::replace(seen, Arc::new(now)) != *seen);
+                let valid_until_ms = (Utc::now() + began.elapsed() * PAUSE_TIMES + GRACE).timestamp_millis();
+                self.ports.view.send_replace(Arc::new(TradeNow { valid_until_ms, ..now }));
             }
             Err(error) => {
                 tracing::warn!(error = %error, "the sales overview could not be refreshed");
@@ -218,21 +230,26 @@ async fn look(
     for store in stores.values_mut() {
         store.day = here;
     }
-    let mut by_hour: BTreeMap<i64, Sold> = BTreeMap::new();
-    for (code, running) in today.stores() {
-        let store = stores.entry(code.to_owned()).or_default();
-        (store.day, store.sold) = (running.day, running.sold());
-        for (hour, sold) in &running.by_hour {
-            *by_hour.entry(*hour).or_default() += *sold;
+    for cursor in inbox_cursor::Entity::find().all(reader).await? {
+        if let Some(store) = stores.get_mut(&cursor.peer) {
+            store.received = Some(cursor);
         }
     }
-    let days = || today.stores().map(|(_, running)| running.day);
+    for (code, running) in today.stores() {
+        let store = stores.entry(code.to_owned()).or_default();
+        (store.day, store.by_hour) = (running.day, running.by_hour.clone());
+    }
     Ok(TradeNow {
-        days: (days().min().unwrap_or(here), days().max().unwrap_or(here)),
+        at_ms: Utc::now().timestamp_millis(),
+        valid_until_ms: 0,
         offset_s: now.offset().local_minus_utc(),
-        by_hour,
         stores: stores.into_iter().map(|(code, store)| StoreNow { code, ..store }).collect(),
-        incidents: incidents::count(reader).await?,
-        parked: parked::count(reader).await?,
+        incidents: count_by_store::<incident::Entity>(reader).await?,
+        parked: count_by_store::<parked::Entity>(reader).await?,
     })
+}
+
+async fn count_by_store<E: EntityTrait>(reader: &DatabaseConnection) -> Result<Vec<(String, i64)>, DbErr> {
+    let counts = E::find().select_only().exprs([Expr::col("store"), Expr::cust("COUNT(*)")]);
+    counts.group_by(Expr::col("store")).into_tuple().all(reader).await
 }

@@ -3,11 +3,13 @@
 pub mod audit;
 pub mod cancelled;
 pub mod cash;
+pub(crate) mod gaps;
 pub mod reconcile;
 pub mod returns;
 mod rows;
 pub mod sales;
 pub mod shifts;
+pub mod voids;
 
 use std::collections::BTreeMap;
 
@@ -15,6 +17,7 @@ use chrono::NaiveDate;
 use futures_util::future::BoxFuture;
 use sea_orm::{DatabaseConnection, DbErr};
 use web::report::Table;
+use web::rights::Stores;
 
 /// Days are business days, both ends included.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,6 +26,8 @@ pub struct Arguments {
     pub from: Option<NaiveDate>,
     pub to: Option<NaiveDate>,
     pub store: Option<String>,
+    /// The stores that the reader may see.
+    pub allowed: Stores,
     /// Report-specific parameters; see [`Report::takes`].
     pub more: BTreeMap<String, String>,
 }
@@ -118,6 +123,8 @@ pub fn all() -> &'static [Report] {
         cash::CASH,
         returns::RETURNS,
         cancelled::CANCELLED,
+        voids::VOIDS,
+        voids::VOIDS_BY_CASHIER,
         audit::AUDIT,
         reconcile::RECONCILE,
     ]

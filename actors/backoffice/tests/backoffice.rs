@@ -18,7 +18,7 @@ use link::apply::{Apply, Outcome, Peer, PeerRole};
 use link::document::{Origin, Received};
 use messages::v1::document::Document;
 use messages::v1::receipt::{Receipt, ReceiptLine, Tender, VatSum};
-use migrations::database::Database;
+use migrations::database::{Database, Location};
 use migrations::{ServerMigrator, scratch};
 use sea_orm::ConnectionTrait;
 use uuid::Uuid;
@@ -42,9 +42,12 @@ mod returned;
 mod sales;
 #[path = "backoffice/shifts.rs"]
 mod shifts;
+#[path = "backoffice/voids.rs"]
+mod voids;
 
 struct Shop {
     database: Database,
+    location: Location,
     _folder: tempfile::TempDir,
     sequence: AtomicU64,
 }
@@ -71,7 +74,7 @@ fn sale(store: &str, sequence: u64, when: &str, tender: TenderKind, lines: &[(&s
                 code: ItemCode((*code).to_owned()),
                 name: format!("Item {code}"),
                 quantity,
-                unit_price,
+                unit_price: unit_price.into(),
                 discount: Money::ZERO,
                 amount,
                 vat_rate,
@@ -119,6 +122,7 @@ fn sale(store: &str, sequence: u64, when: &str, tender: TenderKind, lines: &[(&s
         of_fiscal: None,
         customer: None,
         discounts: Vec::new(),
+        reductions: Vec::new(),
         approvals: Vec::new(),
         recalled: None,
         accounts: Vec::new(),
@@ -150,8 +154,9 @@ fn back(sale: &Receipt, sequence: u64) -> Receipt {
 impl Shop {
     async fn open() -> Shop {
         let folder = tempfile::tempdir().unwrap();
-        let database = scratch::open::<ServerMigrator>(folder.path(), "hq.sqlite").await;
-        Shop { database, _folder: folder, sequence: AtomicU64::new(0) }
+        let location = scratch::location(folder.path(), "hq.sqlite").await;
+        let database = Database::open::<ServerMigrator>(&location).await.unwrap();
+        Shop { database, location, _folder: folder, sequence: AtomicU64::new(0) }
     }
 
     fn received(&self, store: &str, document: &Document) -> Received {
@@ -204,7 +209,7 @@ impl Shop {
     }
 
     async fn incidents(&self) -> Vec<String> {
-        let newest = incidents::newest(&self.database.reader, 10).await.unwrap();
+        let newest = incidents::newest(&self.database.reader, None, 10).await.unwrap();
         newest.into_iter().map(|incident| incident.text).collect()
     }
 }

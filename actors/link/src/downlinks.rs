@@ -43,7 +43,7 @@ use crate::session::alive::Patience;
 use crate::transport::Accept;
 
 use heads::Heads;
-pub use status::{DownlinksStatus, PeerStatus};
+pub use status::{DownlinksStatus, PeerStatus, refresh_peers};
 use strangers::Strangers;
 
 /// Shorter than the supervisor's timeout for stopping an actor.

@@ -25,6 +25,7 @@ pub mod intake;
 mod line;
 pub mod outbox;
 mod packing;
+pub mod presence;
 pub mod recovery;
 pub mod requests;
 pub mod session;

@@ -37,6 +37,8 @@ pub const RENEW: u32 = 12;
 
 /// Exchange program names and versions; both bodies are text. Every node answers it.
 pub const PROGRAM: u32 = 13;
+/// A store reports which of its tills are connected; handled by the link itself, see [`crate::presence`].
+pub const TILL_PRESENCE: u32 = 14;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));

@@ -43,6 +43,9 @@ impl Coherence {
         scales: impl Iterator<Item = &'a ScaleView>,
         labels: Share,
     ) -> Coherence {
+        let is_counted = |scale: &ScaleView| {
+            !matches!(scale.phase, Phase::NoPlan | Phase::Paused | Phase::Outdated | Phase::Unknown)
+        };
         Coherence {
             version,
             tills: Share::of(tills.map(|has| has >= version)),
@@ -50,7 +53,7 @@ impl Coherence {
             scales: Share::of(
                 scales
                     .filter(|scale| scale.sells || !matches!(scale.phase, Phase::NoPlan | Phase::Paused))
-                    .map(|scale| scale.version >= version && !matches!(scale.phase, Phase::NoPlan | Phase::Paused)),
+                    .map(|scale| scale.version >= version && is_counted(scale)),
             ),
             labels,
         }

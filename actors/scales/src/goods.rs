@@ -8,10 +8,14 @@ use domain::ids::ItemCode;
 use messages::v1::catalogue::Item;
 use messages::v1::scales::{ScaleDepartment, Scales};
 
+use crate::planner::DATASETS;
+
 #[derive(Clone, Debug, Default)]
 pub struct Goods {
     /// The version of the items dataset.
     pub version: u64,
+    /// The versions of all datasets that it was made from.
+    pub read: [u64; DATASETS.len()],
     /// Only items that have a scale number.
     pub items: BTreeMap<ItemCode, Arc<Item>>,
     /// Scale numbers that several items share.

@@ -337,6 +337,10 @@ impl Actor for ScaleKeeper {
         Ok(())
     }
 
+    async fn stopping(&mut self) {
+        self.ports.board.put(&self.settings.name, ScaleView { phase: Phase::Unknown, ..self.view.clone() });
+    }
+
     fn observe(&self) -> ScaleView {
         self.view.clone()
     }

@@ -75,9 +75,9 @@ fn routes() -> Vec<Guarded> {
     ]
 }
 
-/// An actor has no time for a page just now.
+/// An actor did not answer.
 fn busy(words: &Words) -> impl Fn(SendError) -> Refusal {
-    move |error| Refusal::busy(words.with("busy", [("why", error.to_string().into())]))
+    move |error| Refusal::busy(words.say(if error == SendError::Stopped { "stopped" } else { "busy" }))
 }
 
 /// A part of a page: a table under its caption, and where to go from it.

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use devices::label_scale::{Abilities, BarcodeValue, ItemUnit, ScaleItem, ScaleItemRefusal};
 use domain::ids::ItemCode;
-use domain::money::Money;
 use domain::quantity::Quantity;
 use messages::v1::catalogue::{Item, Unit};
 use messages::v1::scales::{LabelValue, ScaleDepartment};
@@ -53,6 +52,8 @@ pub enum WhyNot {
     OpenPrice,
     #[error("it has no price")]
     NoPrice,
+    #[error("its price has three decimals")]
+    ThirdDecimal,
     #[error("the labels of this scale cannot end with a sum")]
     NoSums,
     #[error("it is a gift card")]
@@ -137,7 +138,7 @@ fn article(
         Item { open_price: Some(_), .. } => return Err(WhyNot::OpenPrice),
         Item { gift_card: true, .. } => return Err(WhyNot::GiftCard),
         Item { marked: true, .. } => return Err(WhyNot::Marked),
-        Item { price: Money::ZERO, .. } => return Err(WhyNot::NoPrice),
+        Item { price, .. } if price.is_zero() => return Err(WhyNot::NoPrice),
         _ => {}
     }
     let number = item.plu.unwrap_or_default();
@@ -153,7 +154,7 @@ fn article(
         plu: own.unwrap_or(number),
         code: number,
         name: shortened(&item.name, abilities.name_bytes_max),
-        price: item.price,
+        price: item.price.exact().ok_or(WhyNot::ThirdDecimal)?,
         unit,
         group: 0,
         tare: if unit == ItemUnit::Weight { item.tare.unwrap_or(Quantity::ZERO) } else { Quantity::ZERO },

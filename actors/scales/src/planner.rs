@@ -37,7 +37,7 @@ const GATHER: Duration = Duration::from_millis(100);
 /// A new store's initial catalogue counts as complete after this long without changes.
 const FIRST_GOODS_QUIET: Duration = Duration::from_secs(3);
 /// The datasets that concern scales.
-const DATASETS: [&str; 3] = [TILL_SETTINGS, BARCODE_RULES, ITEMS];
+pub(crate) const DATASETS: [&str; 3] = [TILL_SETTINGS, BARCODE_RULES, ITEMS];
 
 pub struct Planner {
     ports: PlannerPorts,
@@ -126,8 +126,8 @@ impl Planner {
             }
         }
         let version = self.read[DATASETS.len() - 1];
-        if self.is_new {
-            self.goods.version = version;
+        if self.is_new || self.goods.read != self.read {
+            (self.goods.version, self.goods.read) = (version, self.read);
             self.show();
             self.is_new = false;
         }

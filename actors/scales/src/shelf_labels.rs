@@ -59,7 +59,7 @@ impl ShelfLabels {
             self.gone.push(code.to_owned());
             return;
         };
-        let says = self.hasher.hash_one((&item.name, item.price.minor(), &item.barcodes));
+        let says = self.hasher.hash_one((&item.name, item.price, &item.barcodes));
         let before = self.said.insert(key, says);
         let is_news = self.noted.is_some_and(|noted| version > noted);
         if is_news && before != Some(says) {

@@ -7,23 +7,29 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use actix::Message;
-use link::apply::PeerRole;
-use link::downlinks::{PeerStatus, Status};
+use chrono::Utc;
+use link::datasets::DatasetSource;
+use link::downlinks::{PeerStatus, Status, refresh_peers};
 use messages::v1::catalogue::ITEMS;
 use runtime::actor::{Actor, Handle, Scope};
+use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::spec::StartError;
+use sea_orm::DbErr;
 use serde::Serialize;
 use tokio::sync::watch;
 
 use crate::coherence::{Coherence, Share};
 use crate::goods::Goods;
+use crate::planner::DATASETS;
 use crate::requests::CloseChange;
 use crate::view::{Board, ScaleView};
 
 /// Nobody reads a page faster.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// If the link actor takes longer to answer, its last status is shown.
+/// A snapshot of this age no longer says what is true.
+const VALID_MS: i64 = 10_000;
+/// A planner that is paused must not hold up the refresh.
 const ASK_WITHIN: Duration = Duration::from_secs(1);
 
 /// A snapshot of the shop.
@@ -32,10 +38,27 @@ pub struct ShopNow {
     pub tills: Vec<PeerStatus>,
     pub scales: Arc<BTreeMap<String, ScaleView>>,
     pub coherence: Coherence,
+    /// Tills that have not connected since the server started.
+    pub absent: Vec<String>,
+    /// The planner has read all changes. Otherwise the number of outdated labels is unknown.
+    pub is_planned: bool,
+    /// When it was taken, by the machine's clock.
+    pub at_ms: i64,
+    valid_until_ms: i64,
 }
 
-#[derive(Clone, Debug)]
+impl ShopNow {
+    /// Whether it is still being refreshed.
+    pub fn is_current(&self) -> bool {
+        Utc::now().timestamp_millis() <= self.valid_until_ms
+    }
+}
+
+#[derive(Clone)]
 pub struct ShopPorts {
+    /// The store's datasets, with which everything is compared.
+    pub source: Arc<dyn DatasetSource>,
+    pub clock: Clock,
     pub links: ActorRef<Status>,
     /// All configured tills, including those that have never connected.
     pub tills: Vec<String>,
@@ -61,22 +84,42 @@ impl ShopWatch {
         ShopWatch { ports, tills: Vec::new() }
     }
 
+    /// The store's catalogue version, and whether the planner has read all datasets.
+    async fn catalogue(&self) -> Result<(u64, bool), DbErr> {
+        let mut heads = [0; DATASETS.len()];
+        for (head, dataset) in heads.iter_mut().zip(DATASETS) {
+            *head = self.ports.source.head(dataset).await?;
+        }
+        let [.., items] = heads;
+        Ok((items, self.ports.goods.borrow().read == heads))
+    }
+
+    /// Publishes nothing if a part of the state cannot be read, so that the last snapshot expires.
     async fn look(&mut self) {
-        if let Ok(status) = self.ports.links.ask_within(ASK_WITHIN, Status).await {
-            self.tills = status.peers.into_iter().filter(|peer| peer.role == PeerRole::Till).collect();
+        if !refresh_peers(&self.ports.links, &mut self.tills).await {
+            return;
         }
-        let (version, scales) = (self.ports.goods.borrow().version, self.ports.board.now());
+        let (version, is_planned) = match self.catalogue().await {
+            Ok(catalogue) => catalogue,
+            Err(error) => return tracing::warn!(%error, "the catalogue version cannot be read"),
+        };
+        let check = |scale: &ScaleView| scale.checked(is_planned.then_some(version), self.ports.clock.now_ms());
+        let scales: BTreeMap<_, _> =
+            self.ports.board.now().iter().map(|(name, scale)| (name.clone(), check(scale))).collect();
         let labels = *self.ports.labels.borrow();
+        let tills: Vec<PeerStatus> = self.tills.iter().filter(|peer| peer.till().is_some()).cloned().collect();
         let has = |till: &PeerStatus| till.datasets.get(ITEMS).copied().unwrap_or(0);
-        let never = self.ports.tills.iter().filter(|name| self.tills.iter().all(|till| till.name != **name));
-        let tills = self.tills.iter().map(has).chain(never.map(|_| 0));
-        let coherence = Coherence::new(version, tills, scales.values(), labels);
-        if coherence.labels.is_whole() && labels.of > 0 {
+        let mut absent = self.ports.tills.clone();
+        absent.retain(|name| tills.iter().all(|till| till.name != *name));
+        let versions = tills.iter().map(has).chain(absent.iter().map(|_| 0));
+        let coherence = Coherence::new(version, versions, scales.values(), labels);
+        if is_planned && labels.is_whole() && labels.of > 0 {
             // If this fails, the next refresh tries again.
-            self.ports.close.ask(CloseChange { version }).await.ok();
+            self.ports.close.ask_within(ASK_WITHIN, CloseChange { version }).await.ok();
         }
-        let now = ShopNow { tills: self.tills.clone(), scales, coherence };
-        self.ports.view.send_if_modified(|shown| std::mem::replace(shown, Arc::new(now)) != *shown);
+        let (scales, at_ms) = (Arc::new(scales), Utc::now().timestamp_millis());
+        let now = ShopNow { tills, scales, coherence, absent, is_planned, at_ms, valid_until_ms: at_ms + VALID_MS };
+        self.ports.view.send_replace(Arc::new(now));
     }
 }
 
@@ -87,6 +130,10 @@ impl Actor for ShopWatch {
         self.look().await;
         scope.every(LOOK_EVERY, || Look);
         Ok(())
+    }
+
+    async fn stopping(&mut self) {
+        self.ports.view.send_modify(|now| Arc::make_mut(now).valid_until_ms = 0);
     }
 
     fn observe(&self) -> ShopNow {

@@ -61,8 +61,14 @@ pub fn grow(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
     let ScalesGround { store, database, source, bell, clock, scales, links, tills, view } = ground;
     let (show_goods, goods) = watch::channel(Arc::default());
     let (show_labels, labels) = watch::channel(Share::default());
-    let planning =
-        PlannerPorts { store, database: database.clone(), source, bell, goods: show_goods, labels: show_labels };
+    let planning = PlannerPorts {
+        store,
+        database: database.clone(),
+        source: source.clone(),
+        bell,
+        goods: show_goods,
+        labels: show_labels,
+    };
     let keeping = KeeperPorts { database, goods: goods.clone(), board: Board::default(), clock };
 
     tree.group("scales", Strategy::OneForOne);
@@ -73,6 +79,8 @@ pub fn grow(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
     let watching = ShopPorts {
         links,
         tills,
+        source,
+        clock: keeping.clock,
         board: keeping.board,
         goods: goods.clone(),
         labels,

@@ -6,6 +6,11 @@ use std::sync::Arc;
 use serde::Serialize;
 use tokio::sync::watch;
 
+use crate::reconciler::LOOK_EVERY;
+
+/// Three missed status requests.
+const SILENT_MS: i64 = 3 * LOOK_EVERY.as_secs().cast_signed() * 1_000;
+
 /// What a scale is doing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -25,6 +30,10 @@ pub enum Phase {
     Paused,
     /// See [`ScaleView::failure`].
     Failing,
+    /// The store has changes that were not passed on to it.
+    Outdated,
+    /// Nobody is watching it.
+    Unknown,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -60,6 +69,21 @@ pub struct ScaleView {
     pub checked_ms: Option<i64>,
     /// Articles written since the start of its keeper.
     pub written: u64,
+}
+
+impl ScaleView {
+    /// The view, corrected for what its keeper cannot know: that the keeper itself or the planner has fallen behind.
+    /// `planned` is the store's catalogue version, or `None` if the planner has changes left to read.
+    pub fn checked(&self, planned: Option<u64>, now_ms: i64) -> ScaleView {
+        let is_silent = self.heard_ms.is_some_and(|heard_ms| now_ms - heard_ms > SILENT_MS);
+        let is_behind = planned.is_none_or(|version| self.version < version && self.set_aside == 0);
+        let phase = match self.phase {
+            Phase::Equal | Phase::Checking | Phase::Writing if is_silent => Phase::Unknown,
+            Phase::Equal | Phase::Checking if is_behind => Phase::Outdated,
+            phase => phase,
+        };
+        ScaleView { phase, ..self.clone() }
+    }
 }
 
 /// The views of all scales, by name. Clones share the same state.

@@ -114,17 +114,15 @@ async fn dead_letters(state: web::Data<OpsState>) -> HttpResponse {
 
 async fn order(request: HttpRequest, state: web::Data<OpsState>, target: web::Path<(String, String)>) -> HttpResponse {
     let (path, name) = target.into_inner();
-    let order: Order = match name.parse() {
-        Ok(order) => order,
-        Err(error) => return HttpResponse::NotFound().json(json!({ "error": format!("{error}.") })),
+    let done = match name.parse::<Order>() {
+        Ok(order) => state.node.order(&path, order).await.map_err(|error| error.to_string()),
+        Err(error) => Err(error.to_string()),
     };
-    if let Err(error) = state.node.order(&path, order).await {
-        return HttpResponse::NotFound().json(json!({ "error": format!("{error}.") }));
-    }
-    if access::wants_page(&request) {
-        HttpResponse::SeeOther().insert_header((header::LOCATION, "/ops")).finish()
-    } else {
-        HttpResponse::Accepted().json(json!({ "actor": path, "order": name }))
+    match (done, access::wants_page(&request)) {
+        (Ok(()), true) => HttpResponse::SeeOther().insert_header((header::LOCATION, "/ops")).finish(),
+        (Ok(()), false) => HttpResponse::Accepted().json(json!({ "actor": path, "order": name })),
+        (Err(_), true) => page::draw(&request, &state, Some(format!("{name} {path}"))).await,
+        (Err(error), false) => HttpResponse::NotFound().json(json!({ "error": format!("{error}.") })),
     }
 }
 

@@ -26,6 +26,8 @@ const TELL_EVERY: Duration = Duration::from_secs(2);
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 /// Links per message: about 200 KB.
 const LINKS_MAX: usize = 500;
+/// Tills per message: about 400 KB.
+const TILLS_MAX: usize = 10_000;
 /// Most messages that are remembered, of all gateways together: 128,000 links.
 const PARTS_MAX: usize = 256;
 /// Longer than the two seconds for which the other gateway waits for the node.
@@ -121,7 +123,7 @@ impl Actor for Links {
             loop {
                 tokio::time::sleep(TELL_EVERY).await;
                 let Ok(status) = own.ask(Status).await else { continue };
-                for (part, peers) in status.peers.chunks(LINKS_MAX).enumerate() {
+                for (part, peers) in parts(&status.peers).enumerate() {
                     let told = Told { gateway: cluster.id().to_owned(), part, peers: peers.to_vec() };
                     // If it is lost, the next report repeats it.
                     cluster.client.publish(SUBJECT, to_body(&told).into()).await.ok();
@@ -148,6 +150,17 @@ impl Actor for Links {
     fn observe(&self) -> LinksState {
         LinksState { elsewhere: self.cluster.links.peers().len() }
     }
+}
+
+/// Split `peers` so that each part fits into one message.
+fn parts(peers: &[PeerStatus]) -> impl Iterator<Item = &[PeerStatus]> {
+    peers.chunks(LINKS_MAX).flat_map(|some| {
+        let mut tills = 0;
+        some.split_inclusive(move |peer| {
+            tills = tills % TILLS_MAX + peer.presence.as_ref().map_or(0, |presence| presence.tills.len());
+            tills >= TILLS_MAX
+        })
+    })
 }
 
 /// Answers another gateway that asks about a node that was recently linked here.

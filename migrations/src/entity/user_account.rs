@@ -11,4 +11,6 @@ pub struct Model {
     /// Argon2id in PHC form.
     pub password_hash: String,
     pub enabled: bool,
+    /// A JSON array of store codes; `None` for the whole chain.
+    pub stores: Option<String>,
 }

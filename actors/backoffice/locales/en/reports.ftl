@@ -13,9 +13,9 @@ column-sales = Sales
 column-returns = Returns
 column-net = Net
 column-shift = Shift
-column-at = At
+column-at = Time
 column-kind = Kind
-column-operator = Operator
+column-operator = Cashier
 column-subject = Subject
 column-reason = Reason
 column-approver = Approver
@@ -34,6 +34,13 @@ column-over-short = Over or short
 column-note = Note
 column-result = Result
 column-without-receipt = Without receipt
+column-operator-name = Name
+column-code = Code
+column-quantity = Quantity
+word-sale = Sale
+word-return = Return
+word-cancelled = Cancelled
+word-parked = Parked
 word-yes = Yes
 
 ## Ways to pay, and a rate
@@ -44,6 +51,7 @@ word-credit = Credit
 word-points = Points
 word-qr = QR code
 word-prepaid = Prepaid
+word-exchange = Exchange
 word-none = None
 
 ## Cash of a shift
@@ -68,18 +76,20 @@ word-declined = Declined
 word-locked = Locked
 word-unlocked = Unlocked
 word-pin-blocked = PIN blocked
-word-training-began = Training began
+word-training-began = Training started
 word-training-ended = Training ended
 word-conflict-settled = Conflict settled
 word-old-label = Old label
 word-receipt-missing = Receipt missing
+word-tender-corrected = Payment corrected
+word-vat-rate-missing = VAT rate missing on the fiscal device
 
 ## What it was about
 word-age = Age
 word-break = Break
 word-drawer = Drawer
-word-made = Made
-word-not-made = Not made
+word-made = Issued
+word-not-made = Not issued
 word-open-shift = Open shift
 word-close-shift = Close shift
 word-close-with-difference = Close with difference
@@ -98,6 +108,6 @@ word-return-by-fiscal-code = Return by fiscal code
 word-sell-on-credit = Sell on credit
 word-give-over-limit = Give over limit
 word-reprint = Reprint
-word-train = Train
+word-train = Training mode
 word-resolve-conflict = Resolve conflict
 word-approve = Approve

@@ -34,6 +34,13 @@ column-over-short = Расхождение
 column-note = Примечание
 column-result = Результат
 column-without-receipt = Без чека
+column-operator-name = Имя
+column-code = Код
+column-quantity = Кол-во
+word-sale = Продажа
+word-return = Возврат
+word-cancelled = Отменён
+word-parked = Отложен
 word-yes = Да
 
 ## Виды оплаты и ставка
@@ -44,6 +51,7 @@ word-credit = В кредит
 word-points = Баллы
 word-qr = СБП (QR-код)
 word-prepaid = Лицевой счёт
+word-exchange = Обмен
 word-none = Без НДС
 
 ## Наличные смены
@@ -73,6 +81,8 @@ word-training-ended = Закончена учёба
 word-conflict-settled = Старший решил, что сделало устройство
 word-old-label = Старый ценник на товаре
 word-receipt-missing = Чек есть только в регистраторе
+word-tender-corrected = Исправлена оплата
+word-vat-rate-missing = В ККТ нет ставки НДС
 
 ## К чему это относится
 word-age = Возраст покупателя

@@ -34,6 +34,13 @@ column-over-short = Розбіжність
 column-note = Примітка
 column-result = Результат
 column-without-receipt = Без чека
+column-operator-name = Ім’я
+column-code = Код
+column-quantity = К-сть
+word-sale = Продаж
+word-return = Повернення
+word-cancelled = Скасовано
+word-parked = Відкладено
 word-yes = Так
 
 ## Види оплати й ставка
@@ -44,6 +51,7 @@ word-credit = У кредит
 word-points = Бали
 word-qr = QR-код
 word-prepaid = Особовий рахунок
+word-exchange = Обмін
 word-none = Без ПДВ
 
 ## Готівка зміни
@@ -73,6 +81,8 @@ word-training-ended = Закінчено навчання
 word-conflict-settled = Старший вирішив, що зробив пристрій
 word-old-label = Старий цінник на товарі
 word-receipt-missing = Чек є лише в реєстраторі
+word-tender-corrected = Виправлено оплату
+word-vat-rate-missing = У РРО немає ставки ПДВ
 
 ## Чого це стосується
 word-age = Вік покупця

@@ -50,7 +50,7 @@ fn pair(text: &str) -> Result<(String, String), String> {
 pub(super) async fn run(command: Report) -> anyhow::Result<()> {
     let database = command.at.read_only().await?;
     let Report { by, from, to, store, .. } = command;
-    let arguments = Arguments { by, from, to, store, more: command.more.into_iter().collect() };
+    let arguments = Arguments { by, from, to, store, more: command.more.into_iter().collect(), ..Arguments::default() };
     let report = reports::find(&command.name)?;
     let table = report.run(&database, &arguments).await?;
     let bytes = match command.format {

@@ -2,10 +2,12 @@
 
 use domain::word::word_of;
 use link::apply::Outcome;
-use messages::v1::document::AuditNoted;
+use messages::v1::document::{AuditKind, AuditNoted};
 use migrations::entity::{audit, shift};
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
 use uuid::Uuid;
+
+use super::incident::{self, VAT_RATE_MISSING};
 
 pub(super) async fn noted(
     transaction: &DatabaseTransaction,
@@ -17,6 +19,13 @@ pub(super) async fn noted(
     }
     let (store, till, number) = (noted.store.to_string(), i64::from(noted.till.0), i64::from(noted.shift));
     let shift = shift::Entity::find_by_id((store.clone(), till, number)).one(transaction).await?;
+    if noted.kind == AuditKind::VatRateMissing {
+        let (item, rate, at_ms) = (&noted.subject, &noted.reason, noted.at.timestamp_millis());
+        let text = format!("Till {till} cannot sell item {item}: its fiscal device has no VAT rate {rate}");
+        let about = format!("{store}/{till}/{number} {item} {rate}");
+        let row = incident::row(VAT_RATE_MISSING, Uuid::nil(), (store.clone(), till), at_ms, &about, text);
+        incident::write(transaction, row.into()).await?;
+    }
     let row = audit::ActiveModel {
         document: Set(document),
         store: Set(store),

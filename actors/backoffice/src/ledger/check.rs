@@ -67,6 +67,9 @@ pub(crate) fn bounds(receipt: &Receipt) -> Result<(), Wrong> {
             });
         }
     }
+    for less in &receipt.reductions {
+        in_range(|| format!("the voided part of line {}", less.line), less.amount)?;
+    }
     for tender in &receipt.tenders {
         in_range(|| "a tender".to_owned(), tender.amount)?;
     }

@@ -1,4 +1,4 @@
-//! The writes for a batch of receipts: rows, totals, returned lines, marked units and parked receipts.
+//! The writes for a batch of receipts: rows, totals, voided and returned lines, marked units and parked receipts.
 
 use chrono::Timelike;
 use domain::word::word_of;
@@ -13,10 +13,12 @@ use super::parked::Parked;
 use super::returned::Returned;
 use crate::bulk::{self, Shape};
 use crate::totals::Totals;
+use crate::voids::{self, VOIDED_LINE};
 
 #[derive(Default)]
 pub(super) struct Page {
     rows: Vec<Value>,
+    voids: Vec<Value>,
     totals: Totals,
     returned: Returned,
     marks: Marks,
@@ -44,6 +46,7 @@ impl Page {
     }
 
     fn row(&mut self, receipt: &Receipt, kind: &str, body: Vec<u8>) {
+        voids::add_rows(&mut self.voids, receipt, kind);
         let fiscal = receipt.fiscal.as_ref();
         self.rows.extend([
             Value::from(receipt.uid.0),
@@ -65,6 +68,7 @@ impl Page {
     pub(super) async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
         let mut writes = Writes::new(transaction);
         bulk::add(&mut writes, &RECEIPT, self.rows).await?;
+        bulk::add(&mut writes, &VOIDED_LINE, self.voids).await?;
         self.totals.write(&mut writes).await?;
         writes.flush().await?;
         self.returned.write(transaction).await?;

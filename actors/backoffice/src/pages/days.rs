@@ -1,16 +1,15 @@
 //! Business days: closing one, those that are closed, and what tills that were away have brought to them since.
 
-use std::sync::Arc;
-
 use actix_web::HttpResponse;
 use actix_web::web::{Form, Query};
 use askama::Template;
 use chrono::NaiveDate;
 use domain::ids::StoreId;
 use domain::money::Money;
-use link::downlinks::PeerStatus;
+use link::downlinks::{PeerStatus, Status, refresh_peers};
 use migrations::database::Database;
 use runtime::clock::Clock;
+use runtime::reference::ActorRef;
 use serde::Deserialize;
 use web::page::{Ground, Page};
 use web::refusal::Refusal;
@@ -34,8 +33,7 @@ pub struct Days {
     pub store: StoreId,
     pub database: Database,
     pub clock: Clock,
-    /// Tells the tills as their links are now.
-    pub tills: Arc<dyn Fn() -> Vec<PeerStatus> + Send + Sync>,
+    pub links: ActorRef<Status>,
 }
 
 impl Ground for Days {
@@ -62,8 +60,9 @@ fn routes() -> Vec<Guarded> {
 struct Body<'a> {
     words: &'a Words,
     may_close: bool,
-    /// The day that comes next.
-    next: Option<NaiveDate>,
+    /// The day in the form: the next one to close, or the one that was refused.
+    next: Option<String>,
+    refusal: Option<String>,
     /// What was done.
     done: Option<String>,
     days: Table,
@@ -77,33 +76,54 @@ struct Closed {
 
 #[derive(Debug, Deserialize)]
 struct ToClose {
-    day: NaiveDate,
+    #[serde(default)]
+    day: String,
+}
+
+async fn body<R>(page: &Page<R, Days>) -> Result<Body<'_>, Refusal> {
+    let (words, reader) = (&page.words, &page.database.reader);
+    let closed = days::newest(reader, &page.store, DAYS_MAX).await.map_err(Refusal::failed)?;
+    Ok(Body {
+        words,
+        may_close: page.may(Right::CloseDays),
+        next: days::first_open(reader, &page.store).await.map_err(Refusal::failed)?.map(|day| day.to_string()),
+        refusal: None,
+        done: None,
+        days: days_table(words, &page.clock, &closed),
+        corrections: corrections(words, &closed),
+    })
 }
 
 async fn page(page: Page<ViewStores, Days>, query: Query<Closed>) -> Result<HttpResponse, Refusal> {
-    let (words, reader) = (&page.words, &page.database.reader);
-    let closed = days::newest(reader, &page.store, DAYS_MAX).await.map_err(Refusal::failed)?;
-    let body = Body {
-        words,
-        may_close: page.may(Right::CloseDays),
-        next: days::first_open(reader, &page.store).await.map_err(Refusal::failed)?,
-        done: query.closed.map(|day| words.with("days-done", [("day", words.day(day).into())])),
-        days: days_table(words, &page.clock, &closed),
-        corrections: corrections(words, &closed),
-    };
-    page.draw(&page.say("days-menu"), PATH, &body)
+    let done = query.closed.map(|day| page.words.with("days-done", [("day", page.words.day(day).into())]));
+    page.draw(&page.say("days-menu"), PATH, &Body { done, ..body(&page).await? })
 }
 
 async fn close(page: Page<CloseDays, Days>, form: Form<ToClose>) -> Result<HttpResponse, Refusal> {
-    let tills: Vec<TillNow> = (page.tills)().iter().filter_map(till_now).collect();
+    let refusal = match close_day(&page, &form.day).await {
+        Ok(day) => return Ok(seen_at(&format!("{PATH}?closed={day}"))),
+        Err(refusal) => refusal,
+    };
+    let body = Body { next: Some(form.day.clone()), refusal: Some(refusal.said(&page.words)), ..body(&page).await? };
+    page.draw_refused(&page.say("days-menu"), PATH, &body, &refusal)
+}
+
+async fn close_day(page: &Page<CloseDays, Days>, typed: &str) -> Result<NaiveDate, Refusal> {
+    let not_a_day = |_| Refusal::bad_request(page.words.with("report-not-a-day", [("given", typed.into())]));
+    let day: NaiveDate = typed.parse().map_err(not_a_day)?;
+    let mut peers = Vec::new();
+    if !refresh_peers(&page.links, &mut peers).await {
+        return Err(Refusal::busy(page.say("days-tills-unknown")));
+    }
+    let tills: Vec<TillNow> = peers.iter().filter_map(till_now).collect();
     let now = page.clock.now();
-    let (day, at_ms) = (form.day, now.timestamp_millis());
+    let at_ms = now.timestamp_millis();
     let by = page.visitor.name.as_str();
     let closed = days::close(&page.database, &page.store, day, &tills, by, at_ms, now.date_naive()).await;
     let closed = closed.map_err(|error| refused(&page.words, error))?;
     let away = closed.tills.iter().filter(|till| !till.reported).count();
     tracing::info!(%day, by, away, "a business day was closed");
-    Ok(seen_at(&format!("{PATH}?closed={day}")))
+    Ok(day)
 }
 
 fn refused(words: &Words, error: CloseError) -> Refusal {
@@ -119,9 +139,8 @@ fn refused(words: &Words, error: CloseError) -> Refusal {
     })
 }
 
-/// The name of a till ends in its number.
 fn till_now(peer: &PeerStatus) -> Option<TillNow> {
-    let till = peer.name.rsplit_once('/')?.1.parse().ok()?;
+    let till = i64::from(peer.till()?);
     Some(TillNow { till, linked: peer.connected, all_here: peer.connected && peer.lag == 0 && peer.pending == 0 })
 }
 

@@ -1,21 +1,25 @@
 //! The home page: today's sales at a glance, live.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use actix_web::HttpResponse;
 use askama::Template;
+use chrono::Utc;
 use domain::money::Money;
 use web::charts;
 use web::live::Fragment;
 use web::page::Page;
 use web::refusal::Refusal;
-use web::rights::ViewOverview;
+use web::rights::{Stores, ViewOverview};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
+use super::stores::{link, net_today, unsent, warning};
 use super::{Trade, incidents, sales};
 use crate::days::Sold;
 use crate::now::TradeNow;
+use crate::now::view::{ChainView, Contact, StoreView};
 
 pub const PATH: &str = "/";
 pub const LIVE: &str = "/live/overview";
@@ -26,6 +30,7 @@ const STORES_SHOWN: usize = 12;
 #[template(path = "overview.html")]
 struct Body<'a> {
     words: &'a Words,
+    warning: String,
     figures: String,
     hours: String,
     stores: String,
@@ -52,53 +57,77 @@ struct Hours<'a> {
     table: Table,
 }
 
-fn fragments(words: &Words, now: &TradeNow) -> [Fragment; 3] {
+fn fragments(words: &Words, now: &TradeNow, allowed: &Stores) -> [Fragment; 4] {
+    let now = &now.view(allowed, Utc::now().timestamp_millis());
     let drawn = |name, html: askama::Result<String>| Fragment { name, html: html.unwrap_or_default() };
     [
+        warning(words, now),
         drawn("figures", Figures { figures: figures(words, now) }.render()),
         drawn("hours", hours(words, now).render()),
         drawn("stores", stores(words, now).render()),
     ]
 }
 
-fn figures(words: &Words, now: &TradeNow) -> [Figure; 5] {
+fn figures(words: &Words, now: &ChainView<'_>) -> [Figure; 5] {
     let figure = |name, value, note| Figure { name: words.say(name), value, link: None, note };
-    let (sold, online, stores) = (now.sold(), now.online(), now.stores.len());
-    let days = match now.days {
-        (first, last) if first == last => words.day(first),
-        (first, last) => {
-            words.with("overview-days", [("first", words.day(first).into()), ("last", words.day(last).into())])
-        }
-    };
-    let returned = words.money(Money::from_minor(sold.returns));
+    let sold: Sold = now.stores.iter().map(|store| store.now.sold()).sum();
+    let (online, stores) =
+        (now.stores.iter().filter(|store| store.contact == Contact::Online).count(), now.stores.len());
+    let is_current = now.stale_ms.is_none();
+    let known = |is_known, value| if is_known { value } else { words.say("state-unknown") };
+    let has_sales = sold.receipts > 0 || (is_current && online == stores);
+    let returned = words.with("overview-returned", [("amount", words.money(Money::from_minor(sold.returns)).into())]);
     let linked = words.with("overview-online-of", [("online", online.into()), ("stores", stores.into())]);
-    let away = match stores - online {
-        0 => words.say("overview-all-linked"),
-        away => words.with("overview-offline", [("n", away.into())]),
+    let tills = now.stores.iter().flat_map(|store| &store.tills);
+    let away = match (stores - online, tills.filter(|till| till.contact == Contact::Offline).count()) {
+        _ if !is_current => String::new(),
+        (0, 0) => words.say("overview-all-linked"),
+        (0, tills) => words.with("overview-tills-offline", [("n", tills.into())]),
+        (away, _) => words.with("overview-offline", [("n", away.into())]),
     };
+    let is_complete = is_current && now.stores.iter().all(StoreView::is_complete);
+    let waiting = unsent(words, now.stores.iter().map(|store| store.now.unsent()).sum(), is_complete);
     let parked = match now.parked {
         0 => words.say("overview-none-parked"),
         parked => words.with("overview-parked", [("n", parked.into())]),
     };
     [
-        figure("overview-net", words.money(Money::from_minor(sold.net())), days),
+        figure("overview-net", known(has_sales, words.money(Money::from_minor(sold.net()))), days(words, now)),
+        figure("column-receipts", known(has_sales, words.count(sold.receipts)), returned),
+        figure("overview-online", known(is_current, linked), away),
         figure(
-            "column-receipts",
-            words.count(sold.receipts),
-            words.with("overview-returned", [("amount", returned.into())]),
+            "overview-unsent",
+            waiting.text,
+            words.say(if is_complete { "overview-not-here" } else { "overview-no-contact" }),
         ),
-        figure("overview-online", linked, away),
-        figure("overview-unsent", words.count(now.unsent()), words.say("overview-not-here")),
-        Figure { link: Some(incidents::PATH), ..figure("incidents-menu", words.count(now.incidents), parked) },
+        Figure {
+            link: Some(incidents::PATH),
+            ..figure("incidents-menu", known(is_current, words.count(now.incidents)), parked)
+        },
     ]
 }
 
-fn hours<'a>(words: &'a Words, now: &TradeNow) -> Hours<'a> {
+/// The current business days of the stores that have tills.
+fn days(words: &Words, now: &ChainView<'_>) -> String {
+    let days = now.stores.iter().filter(|store| !store.now.tills.is_empty()).map(|store| store.now.day);
+    match days.clone().min().zip(days.max()) {
+        None => String::new(),
+        Some((first, last)) if first == last => words.day(first),
+        Some((first, last)) => {
+            words.with("overview-days", [("first", words.day(first).into()), ("last", words.day(last).into())])
+        }
+    }
+}
+
+fn hours<'a>(words: &'a Words, now: &ChainView<'_>) -> Hours<'a> {
+    let mut sums: BTreeMap<i64, Sold> = BTreeMap::new();
+    for (hour, sold) in now.stores.iter().flat_map(|store| &store.now.by_hour) {
+        *sums.entry(*hour).or_default() += *sold;
+    }
     // Include hours without sales, so that they show as gaps.
-    let hours = now.by_hour.first_key_value().zip(now.by_hour.last_key_value());
+    let hours = sums.first_key_value().zip(sums.last_key_value());
     let hours = hours.map_or(0..0, |((first, _), (last, _))| *first..last + 1);
-    let by_hour: Vec<(i64, Sold)> =
-        hours.map(|hour| (hour, now.by_hour.get(&hour).copied().unwrap_or_default())).collect();
+    let by_hour: Vec<(i64, Sold)> = hours.map(|hour| (hour, sums.get(&hour).copied().unwrap_or_default())).collect();
     let net = |sold: &Sold| Money::from_minor(sold.net());
     let labels = by_hour.iter().map(|(hour, _)| format!("{hour:02}")).collect();
     let amounts: Vec<Money> = by_hour.iter().map(|(_, sold)| net(sold)).collect();
@@ -113,30 +142,27 @@ fn hours<'a>(words: &'a Words, now: &TradeNow) -> Hours<'a> {
     }
 }
 
-fn stores(words: &Words, now: &TradeNow) -> Table {
+fn stores(words: &Words, now: &ChainView<'_>) -> Table {
     let mut stores: Vec<_> = now.stores.iter().collect();
-    stores.sort_by_key(|store| Reverse(store.sold.net()));
+    stores.sort_by_cached_key(|store| Reverse(store.now.sold().net()));
     stores.truncate(STORES_SHOWN);
-    let link = |is_online| match is_online {
-        true => Cell::text(words.say("link-online")).tone("good"),
-        false => Cell::text(words.say("link-offline")).tone("bad"),
-    };
     TableOf::new(words.say("overview-stores-caption"), stores)
         .text(words.say("column-store"), |store| {
-            Cell::link(store.code.as_str(), sales::link_to_store(&store.code, store.day))
+            Cell::link(store.now.code.as_str(), sales::link_to_store(&store.now.code, store.now.day))
         })
-        .text(words.say("column-link"), |store| link(store.is_online()))
-        .number(words.say("column-net"), |store| words.money(Money::from_minor(store.sold.net())))
+        .text(words.say("column-link"), |store| link(words, store, now.now_ms))
+        .number(words.say("column-net"), |store| net_today(words, store))
         .or(words.say("stores-empty"))
 }
 
 pub async fn page(page: Page<ViewOverview, Trade>) -> Result<HttpResponse, Refusal> {
     let (words, now) = (&page.words, page.now.borrow().clone());
-    let [figures, hours, stores] = fragments(words, &now).map(|part| part.html);
-    let body = Body { words, figures, hours, stores };
+    let [warning, figures, hours, stores] = fragments(words, &now, &page.visitor.stores).map(|part| part.html);
+    let body = Body { words, warning, figures, hours, stores };
     page.draw_live(&page.say("overview-menu"), PATH, LIVE, &body)
 }
 
 pub async fn live(page: Page<ViewOverview, Trade>) -> Result<HttpResponse, Refusal> {
-    page.stream(page.now.clone(), |words, now| fragments(words, now).into())
+    let allowed = page.visitor.stores.clone();
+    page.stream(page.now.clone(), move |words, now| fragments(words, now, &allowed).into())
 }

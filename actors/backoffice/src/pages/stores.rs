@@ -2,19 +2,21 @@
 
 use actix_web::HttpResponse;
 use askama::Template;
+use chrono::Utc;
 use domain::money::Money;
 use link::downlinks::{CompareDatasets, PeerStatus};
 use messages::v1::catalogue::ITEMS;
 use web::live::Fragment;
 use web::page::Page;
 use web::refusal::Refusal;
-use web::rights::{OperateNode, Right, ViewStores};
+use web::rights::{OperateNode, Right, Stores, ViewStores};
 use web::sheet::seen_at;
 use web::table::{Cell, Table, TableOf};
 use web::texts::{NOTHING, Words};
 
 use super::Trade;
-use crate::now::{StoreNow, TradeNow};
+use crate::now::TradeNow;
+use crate::now::view::{ChainView, Contact, StoreView, TillView};
 use crate::tills::TillState;
 
 pub const PATH: &str = "/stores";
@@ -24,81 +26,153 @@ pub const LIVE: &str = "/live/stores";
 #[template(path = "stores.html")]
 struct Body<'a> {
     words: &'a Words,
+    warning: String,
     stores: String,
     tills: String,
     operates: bool,
 }
 
-fn link(words: &Words, store: &StoreNow) -> Cell {
-    let Some(link) = &store.link else { return Cell::text(words.say("link-never")).tone("quiet") };
-    match (&link.incident, link.connected, link.line_up) {
-        (Some(incident), ..) => Cell::text(incident.clone()).tone("bad"),
-        (None, true, _) => Cell::text(words.say("link-online")).tone("good"),
-        (None, false, false) => Cell::text(words.say("link-cut")).tone("bad"),
-        (None, false, true) => Cell::text(words.say("link-offline")).tone("bad"),
+#[derive(Template)]
+#[template(ext = "html", source = r#"{% if let Some(text) = text %}<p class="warning">{{ text }}</p>{% endif %}"#)]
+struct Warning {
+    text: Option<String>,
+}
+
+/// Says so if the snapshot is old, or if stores are missing from its figures.
+pub(super) fn warning(words: &Words, chain: &ChainView<'_>) -> Fragment {
+    let offline = chain.stores.iter().filter(|store| store.contact == Contact::Offline).count();
+    let text = match chain.stale_ms {
+        Some(at_ms) => Some(words.with("state-stale", [("time", words.time(at_ms, chain.offset).into())])),
+        None => (offline > 0).then(|| words.with("state-incomplete", [("n", offline.into())])),
+    };
+    Fragment { name: "warning", html: Warning { text }.render().unwrap_or_default() }
+}
+
+/// Anything but "online" comes with its age.
+fn contact(words: &Words, contact: Contact, since_ms: Option<i64>, now_ms: i64) -> Cell {
+    let (key, tone) = match contact {
+        Contact::Online => return Cell::text(words.say("link-online")).tone("good"),
+        Contact::Offline => ("link-offline", "bad"),
+        Contact::Unknown => ("state-unknown", "quiet"),
+    };
+    let age = since_ms.map(|since_ms| format!(", {}", words.ago(since_ms, now_ms)));
+    Cell::text(words.say(key) + &age.unwrap_or_default()).tone(tone)
+}
+
+pub(super) fn link(words: &Words, store: &StoreView<'_>, now_ms: i64) -> Cell {
+    match &store.now.link {
+        _ if store.contact == Contact::Unknown => contact(words, store.contact, store.since_ms, now_ms),
+        None if store.now.received.is_none() => Cell::text(words.say("link-never")).tone("quiet"),
+        Some(PeerStatus { incident: Some(incident), .. }) => Cell::text(incident.clone()).tone("bad"),
+        Some(PeerStatus { connected: false, line_up: false, .. }) => Cell::text(words.say("link-cut")).tone("bad"),
+        _ => contact(words, store.contact, store.since_ms, now_ms),
     }
 }
 
-fn stores(words: &Words, now: &TradeNow) -> Table {
-    // Any count above zero needs attention.
-    let warning = |count: u64| Cell::text(words.count(count)).tone(if count > 0 { "bad" } else { "" });
-    let time = |at_ms: Option<i64>| words.time(at_ms.unwrap_or(0), now.offset());
+/// A number of documents, which is only a lower bound unless `is_exact`.
+pub(super) fn unsent(words: &Words, count: u64, is_exact: bool) -> Cell {
+    match (count, is_exact) {
+        (0, true) => Cell::text(words.count(0)),
+        (0, false) => Cell::text(words.say("state-unknown")).tone("quiet"),
+        (_, true) => Cell::text(words.count(count)).tone("bad"),
+        (_, false) => Cell::text(words.with("state-at-least", [("n", words.count(count).into())])).tone("bad"),
+    }
+}
+
+pub(super) fn net_today(words: &Words, store: &StoreView<'_>) -> Cell {
+    let sold = store.now.sold();
+    let net = Cell::text(words.money(Money::from_minor(sold.net())));
+    match (store.contact, sold.receipts) {
+        (Contact::Online, _) => net,
+        (_, 0) => Cell::text(words.say("state-unknown")).tone("quiet"),
+        _ => net.tone("quiet"),
+    }
+}
+
+fn tills_online(store: &StoreView<'_>) -> Cell {
+    if store.contact != Contact::Online || store.tills.iter().any(|till| till.contact == Contact::Unknown) {
+        return Cell::text(format!("?/{}", store.tills.len())).tone("quiet");
+    }
+    Cell::text(format!("{}/{}", store.tills_online(), store.tills.len())).tone(if store.is_complete() {
+        ""
+    } else {
+        "bad"
+    })
+}
+
+fn stores(words: &Words, chain: &ChainView<'_>) -> Table {
+    let mended =
+        |link: &PeerStatus| Cell::text(words.count(link.mended)).tone(if link.mended > 0 { "bad" } else { "" });
+    let time = |at_ms: Option<i64>| words.time(at_ms.unwrap_or(0), chain.offset);
     let catalogue = |link: &PeerStatus| link.datasets.get(ITEMS).map(|version| words.count(*version));
-    let stores = now.stores.iter().map(|store| (store, store.link.as_ref()));
+    let stores = chain.stores.iter().map(|store| (store, store.now.link.as_ref(), store.now.received.as_ref()));
     TableOf::new(words.say("stores-caption"), stores)
-        .text(words.say("column-store"), |(store, _)| store.code.clone())
-        .text(words.say("column-link"), |(store, _)| link(words, store))
-        .text(words.say("column-since"), |(_, link)| time(link.map(|link| link.since_ms)))
-        .number(words.say("column-tills"), |(store, _)| words.count(store.tills.len()))
-        .number(words.say("column-unsent"), |(store, _)| warning(store.unsent()))
-        .number(words.say("column-documents"), |(_, link)| words.count(link.map_or(0, |link| link.applied)))
-        .text(words.say("column-received"), |(_, link)| time(link.and_then(|link| link.last_commit_ms)))
-        .number(words.say("column-catalogue"), |(_, link)| link.and_then(catalogue).unwrap_or(NOTHING.to_owned()))
-        .text(words.say("column-compared"), |(_, link)| time(link.and_then(|link| link.compared_ms)))
-        .number(words.say("column-mended"), |(_, link)| warning(link.map_or(0, |link| link.mended)))
-        .number(words.say("column-net-today"), |(store, _)| words.money(Money::from_minor(store.sold.net())))
+        .text(words.say("column-store"), |(store, ..)| store.now.code.clone())
+        .text(words.say("column-link"), |(store, ..)| link(words, store, chain.now_ms))
+        .text(words.say("column-since"), |(store, ..)| time(store.since_ms))
+        .number(words.say("column-tills"), |(store, ..)| tills_online(store))
+        .number(words.say("column-unsent"), |(store, ..)| unsent(words, store.now.unsent(), store.is_complete()))
+        .number(words.say("column-documents"), |(.., cursor)| {
+            words.count(cursor.map_or(0, |cursor| cursor.applied_seq))
+        })
+        .text(words.say("column-received"), |(.., cursor)| time(cursor.map(|cursor| cursor.updated_ms)))
+        .number(words.say("column-catalogue"), |(_, link, _)| link.and_then(catalogue).unwrap_or(NOTHING.to_owned()))
+        .text(words.say("column-compared"), |(_, link, _)| time(link.and_then(|link| link.compared_ms)))
+        .number(words.say("column-mended"), |(_, link, _)| link.map_or_else(|| Cell::text(NOTHING), mended))
+        .number(words.say("column-net-today"), |(store, ..)| net_today(words, store))
         .or(words.say("stores-empty"))
 }
 
-fn tills(words: &Words, now: &TradeNow) -> Table {
-    let shift = |till: &TillState| {
-        let (key, tone) = match (till.shift, till.shift_open) {
-            (0, _) => ("shift-none", "quiet"),
-            (_, true) => ("shift-open", "good"),
-            (_, false) => ("shift-closed", ""),
-        };
-        Cell::text(words.with(key, [("n", till.shift.into())])).tone(tone)
+fn tills(words: &Words, chain: &ChainView<'_>) -> Table {
+    let shift = |till: &TillView<'_>| match till.state.filter(|state| state.shift > 0) {
+        Some(state) => {
+            words.with(if state.shift_open { "shift-open" } else { "shift-closed" }, [("n", state.shift.into())])
+        }
+        None => words.say("shift-none"),
     };
-    TableOf::new(words.say("tills-title"), now.stores.iter().flat_map(|store| &store.tills))
-        .text(words.say("column-till"), |till| format!("{}/{}", till.store, till.till))
-        .text(words.say("column-shift"), |till| shift(till))
-        .text(words.say("column-operator"), |till| till.operator.as_deref().unwrap_or(NOTHING).to_owned())
-        .number(words.say("column-last-receipt"), |till| words.count(till.last_sequence))
-        .text(words.say("column-at"), |till| words.time(till.last_receipt_ms, now.offset()))
-        .number(words.say("column-total"), |till| words.money(Money::from_minor(till.last_total)))
+    let last = |till: &TillView<'_>, text: &dyn Fn(&TillState) -> String| {
+        till.state.filter(|state| state.last_receipt_ms > 0).map_or_else(|| NOTHING.to_owned(), text)
+    };
+    let tills = chain.stores.iter().flat_map(|store| store.tills.iter().map(|till| (&store.now.code, till)));
+    TableOf::new(words.say("tills-title"), tills)
+        .text(words.say("column-till"), |(store, till)| format!("{store}/{}", till.number))
+        .text(words.say("column-link"), |(_, till)| contact(words, till.contact, till.since_ms, chain.now_ms))
+        .text(words.say("column-since"), |(_, till)| words.time(till.since_ms.unwrap_or(0), chain.offset))
+        .text(words.say("column-shift"), |(_, till)| shift(till))
+        .text(words.say("column-operator"), |(_, till)| {
+            till.state.and_then(|state| state.operator.as_deref()).unwrap_or(NOTHING).to_owned()
+        })
+        .number(words.say("column-last-receipt"), |(_, till)| last(till, &|state| words.count(state.last_sequence)))
+        .text(words.say("column-at"), |(_, till)| last(till, &|state| words.time(state.last_receipt_ms, chain.offset)))
+        .number(words.say("column-total"), |(_, till)| {
+            last(till, &|state| words.money(Money::from_minor(state.last_total)))
+        })
         .or(words.say("tills-empty"))
 }
 
-fn fragments(words: &Words, now: &TradeNow) -> [Fragment; 2] {
+fn fragments(words: &Words, now: &TradeNow, allowed: &Stores) -> [Fragment; 3] {
+    let chain = now.view(allowed, Utc::now().timestamp_millis());
     let drawn = |name, table: Table| Fragment { name, html: table.render().unwrap_or_default() };
-    [drawn("stores", stores(words, now)), drawn("tills", tills(words, now))]
+    [warning(words, &chain), drawn("stores", stores(words, &chain)), drawn("tills", tills(words, &chain))]
 }
 
 pub async fn page(page: Page<ViewStores, Trade>) -> Result<HttpResponse, Refusal> {
     let (words, now) = (&page.words, page.now.borrow().clone());
-    let [stores, tills] = fragments(words, &now).map(|part| part.html);
-    let body = Body { words, stores, tills, operates: page.may(Right::OperateNode) };
+    let [warning, stores, tills] = fragments(words, &now, &page.visitor.stores).map(|part| part.html);
+    let body =
+        Body { words, warning, stores, tills, operates: page.may(Right::OperateNode) && page.visitor.stores.is_all() };
     page.draw_live(&page.say("stores-menu"), PATH, LIVE, &body)
 }
 
 /// Compare the stores' datasets with ours, row by row, and repair differences.
 pub async fn compare(page: Page<OperateNode, Trade>) -> Result<HttpResponse, Refusal> {
     if let Some(links) = &page.compare {
-        links.tell(CompareDatasets).map_err(Refusal::failed)?;
+        links.tell(CompareDatasets).map_err(|_| Refusal::busy(page.say("stores-not-compared")))?;
     }
     Ok(seen_at(PATH))
 }
 
 pub async fn live(page: Page<ViewStores, Trade>) -> Result<HttpResponse, Refusal> {
-    page.stream(page.now.clone(), |words, now| fragments(words, now).into())
+    let allowed = page.visitor.stores.clone();
+    page.stream(page.now.clone(), move |words, now| fragments(words, now, &allowed).into())
 }

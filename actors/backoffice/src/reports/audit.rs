@@ -24,6 +24,8 @@ const KIND: Choice = Choice {
         "conflict_settled",
         "old_label",
         "receipt_missing",
+        "vat_rate_missing",
+        "tender_corrected",
     ],
 };
 

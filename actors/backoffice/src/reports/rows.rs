@@ -54,13 +54,14 @@ pub(super) fn within(arguments: &Arguments) -> Condition {
         .add_option(arguments.from.map(|from| day().gte(from)))
         .add_option(arguments.to.map(|to| day().lte(to)))
         .add_option(arguments.store.as_deref().map(|code| store.eq(code)))
+        .add_option(arguments.allowed.only().map(|codes| Expr::col("store").is_in(codes)))
 }
 
 pub(super) fn not_too_many<T>(rows: Vec<T>, rows_max: usize) -> Result<Vec<T>, ReportError> {
     if rows.len() > rows_max { Err(ReportError::TooLong { rows_max }) } else { Ok(rows) }
 }
 
-fn read<T: DeserializeOwned>(what: impl FnOnce() -> String, body: &[u8]) -> Result<T, ReportError> {
+pub(super) fn read<T: DeserializeOwned>(what: impl FnOnce() -> String, body: &[u8]) -> Result<T, ReportError> {
     from_body(body).map_err(|error| ReportError::Unreadable { what: what(), reason: error.to_string() })
 }
 

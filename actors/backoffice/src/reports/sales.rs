@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use futures_util::future::BoxFuture;
 use sea_orm::sea_query::{Expr, Order, Query, SelectStatement};
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr, ExprTrait, QueryResult, Statement};
+use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr, ExprTrait, QueryResult};
 use web::report::{Cell, Column, Rows, Table};
 
 use super::rows::within;
@@ -145,8 +145,12 @@ pub async fn names(
 }
 
 /// The newest business day on which anything was sold.
-pub async fn newest_day(database: &DatabaseConnection) -> Result<Option<NaiveDate>, ReportError> {
-    let statement = Statement::from_string(database.get_database_backend(), "SELECT MAX(business_day) FROM sales_hour");
-    let row = database.query_one_raw(statement).await?;
+pub async fn newest_day(
+    database: &DatabaseConnection,
+    arguments: &Arguments,
+) -> Result<Option<NaiveDate>, ReportError> {
+    let newest =
+        Query::select().expr(Expr::col("business_day").max()).from("sales_hour").cond_where(within(arguments)).take();
+    let row = database.query_one(&newest).await?;
     Ok(row.map(|row| row.try_get_by_index(0)).transpose()?.flatten())
 }

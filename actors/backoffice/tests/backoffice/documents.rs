@@ -175,3 +175,26 @@ async fn cash_and_shifts() {
         2026-11-26,S1,1,2,2026-11-26 08:00:00,,7,1,10.00,0.00,10.00,0,0.00,,,
     "#]].assert_eq(&shop.csv("shifts", &[]).await);
 }
+
+#[tokio::test]
+async fn a_vat_rate_that_a_device_lacks_is_an_incident() {
+    let shop = Shop::open().await;
+    let noted = Document::AuditNoted(Box::new(AuditNoted {
+        store: StoreId::new("S1").unwrap(),
+        till: TillId(1),
+        shift: 1,
+        at: at("2026-11-25T09:00:00+03:00"),
+        kind: AuditKind::VatRateMissing,
+        operator: OperatorNumber("7".to_owned()),
+        subject: "M".to_owned(),
+        reason: "13".to_owned(),
+        approver: None,
+        amount: None,
+        receipt: None,
+    }));
+    // A till that restarts reports it again.
+    shop.apply(&[shop.received("S1", &noted), shop.received("S1", &noted)]).await;
+    assert_eq!(shop.incidents().await, ["Till 1 cannot sell item M: its fiscal device has no VAT rate 13"]);
+    assert!(incidents::newest(&shop.database.reader, Some(vec!["S2"]), 10).await.unwrap().is_empty());
+    assert!(shop.csv("audit", &[("kind", "vat_rate_missing")]).await.contains("vat_rate_missing,7,M,13"));
+}

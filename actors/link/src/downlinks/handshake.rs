@@ -242,7 +242,7 @@ fn take_over(sessions: &RefCell<Sessions>, peer: &Peer, hello: &Hello, from: Str
     let mut status = PeerStatus::new(peer, hello, from, session);
     if let Some(before) = sessions.seen.remove(&peer.name) {
         (status.last_error, status.incident, status.applied) = (before.last_error, before.incident, before.applied);
-        (status.compared_ms, status.mended) = (before.compared_ms, before.mended);
+        (status.compared_ms, status.mended, status.presence) = (before.compared_ms, before.mended, before.presence);
     }
     sessions.seen.insert(peer.name.clone(), status);
     live

@@ -20,7 +20,8 @@ use crate::document::{BODY_BYTES_MAX, DOCUMENTS, Numbered};
 use crate::frame::{Ack, Credit, Frame, Nack, Reply, ReplyStatus, Request};
 use crate::inbox::{self, TakeError, Taken};
 use crate::line::{Heard, Line, done};
-use crate::requests::{PROGRAM, RENEW, SOFTWARE};
+use crate::presence::Presence;
+use crate::requests::{PROGRAM, RENEW, SOFTWARE, TILL_PRESENCE};
 use crate::session::Window;
 use crate::session::clocks::Clocks;
 use crate::session::receiving::{Answer, Receiving};
@@ -233,6 +234,16 @@ impl Session<'_> {
             let body = SOFTWARE.as_bytes().to_vec();
             line.send(&Frame::Reply(Reply { id, status: ReplyStatus::Answered, body }))?;
             return Ok(());
+        }
+        if type_id == TILL_PRESENCE && self.peer.role == PeerRole::Store {
+            let (status, body) = match Presence::received(&body, Utc::now().timestamp_millis()) {
+                Ok(presence) => {
+                    self.show(line, |status| status.presence = Some(presence));
+                    (ReplyStatus::Answered, Vec::new())
+                }
+                Err(reason) => (ReplyStatus::Refused, reason.into_bytes()),
+            };
+            return Ok(line.send(&Frame::Reply(Reply { id, status, body }))?);
         }
         if self.answering.len() >= ANSWERS_MAX {
             let body = b"too many questions at once".to_vec();

@@ -2,13 +2,34 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use chrono::Utc;
+use runtime::reference::{ActorRef, SendError};
 use serde::{Deserialize, Serialize};
 
-use super::Sessions;
+use super::{Sessions, Status};
 use crate::apply::{Peer, PeerRole};
 use crate::frame::Hello;
+use crate::presence::Presence;
+
+/// A link actor that takes longer to answer is paused or overloaded.
+const STATUS_WITHIN: Duration = Duration::from_secs(1);
+
+/// Bring `peers` up to date. Returns false, and leaves them as they were, if their state is unknown.
+pub async fn refresh_peers(links: &ActorRef<Status>, peers: &mut Vec<PeerStatus>) -> bool {
+    match links.ask_within(STATUS_WITHIN, Status).await {
+        Ok(status) => *peers = status.peers,
+        // All sessions end with the actor.
+        Err(SendError::Stopped) => {
+            for peer in peers.iter_mut().filter(|peer| peer.connected) {
+                (peer.connected, peer.since_ms) = (false, Utc::now().timestamp_millis());
+            }
+        }
+        Err(_) => return false,
+    }
+    true
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct DownlinksStatus {
@@ -62,9 +83,17 @@ pub struct PeerStatus {
     pub last_error: Option<String>,
     /// The databases disagree: an operator must look.
     pub incident: Option<String>,
+    /// A store's last report on its tills. Stores of earlier versions send none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub presence: Option<Presence>,
 }
 
 impl PeerStatus {
+    /// Its number, if it is a till.
+    pub fn till(&self) -> Option<u32> {
+        self.name.rsplit_once('/')?.1.parse().ok()
+    }
+
     pub(super) fn new(peer: &Peer, hello: &Hello, from: String, session: u64) -> PeerStatus {
         PeerStatus {
             name: peer.name.clone(),
@@ -92,6 +121,7 @@ impl PeerStatus {
             mended: 0,
             last_error: None,
             incident: None,
+            presence: None,
         }
     }
 }

@@ -63,9 +63,10 @@ pub(super) fn unsupported(document: &Received) -> String {
     format!("document type {} is newer than this version: it is applied after the upgrade", document.type_id)
 }
 
-/// Parked documents by till and number.
-pub async fn list<C: ConnectionTrait>(db: &C, limit: u64) -> Result<Vec<Parked>, DbErr> {
-    let rows = in_order().limit(limit).all(db).await?;
+/// Parked documents by till and number, of `stores` or of all.
+pub async fn list<C: ConnectionTrait>(db: &C, stores: Option<Vec<&str>>, limit: u64) -> Result<Vec<Parked>, DbErr> {
+    let of_stores = Condition::all().add_option(stores.map(|codes| parked::Column::Store.is_in(codes)));
+    let rows = in_order().filter(of_stores).limit(limit).all(db).await?;
     rows.into_iter()
         .map(|row| {
             Ok(Parked {

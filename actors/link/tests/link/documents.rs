@@ -126,7 +126,7 @@ fn fault_f29_a_document_that_cannot_be_applied_holds_up_only_its_till() {
             (unsent.count == 0, unsent)
         })
         .await;
-        let listed = parked::list(&server.database.reader, 100).await.unwrap();
+        let listed = parked::list(&server.database.reader, None, 100).await.unwrap();
         assert_eq!(listed.iter().map(|parked| parked.sequence).collect::<Vec<_>>(), [5, 6, 7, 8, 9, 10, 11, 12]);
         assert_eq!(listed[0].reason, "the goods are not known");
         assert!(listed[1].reason.contains("waits behind"));

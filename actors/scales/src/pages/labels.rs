@@ -61,7 +61,11 @@ pub struct Done {
 }
 
 pub async fn page(page: Labels, query: Query<Done>) -> Result<HttpResponse, Refusal> {
-    let (items, _) = outdated(&page, ROWS_MAX).await?;
+    draw(&page, Told::done(query.hung.then(|| page.say("labels-hung")))).await
+}
+
+async fn draw(page: &Labels, told: Told) -> Result<HttpResponse, Refusal> {
+    let (items, _) = outdated(page, ROWS_MAX).await?;
     let (words, labels) = (&page.words, page.shop.borrow().coherence.labels);
     let before = |item: &Item| item.past_prices.first().map(|past| words.money(past.price));
     let table = TableOf::new(words.say("labels-caption"), &items)
@@ -70,12 +74,14 @@ pub async fn page(page: Labels, query: Query<Done>) -> Result<HttpResponse, Refu
         .number(words.say("column-price-before"), |item| before(item).unwrap_or_default())
         .number(words.say("column-price-now"), |item| words.money(item.price))
         .or(words.say("labels-none"));
-    let mut note = words.with("labels-note", [("labels", labels.to_string().into())]);
+    // The shop's count may be a second old, so it is used only when the list is cut.
+    let left =
+        if items.len() < ROWS_MAX { items.len() as u64 } else { (labels.of - labels.right).max(ROWS_MAX as u64) };
+    let mut note = format!("{} {}", words.with("labels-left", [("n", left.into())]), words.say("labels-note"));
     if items.len() == ROWS_MAX {
         note = format!("{note} {}", words.say("labels-more"));
     }
     let next = vec![(words.say("labels-next"), format!("{PATH}/next"))];
-    let told = Told::done(query.hung.then(|| words.say("labels-hung")));
     page.draw_sheet(
         &page.say(TITLE),
         PATH,
@@ -109,11 +115,15 @@ impl Drawn {
 struct Body<'a> {
     words: &'a Words,
     drawn: Drawn,
-    /// The URL of the SVG.
-    address: String,
+    refusal: Option<String>,
 }
 
 impl Body<'_> {
+    /// The URL of the SVG.
+    fn address(&self) -> String {
+        format!("{PATH}/sheet.svg{}", self.drawn.address())
+    }
+
     fn picture(&self) -> String {
         self.words.with("sheet-picture", [("n", self.drawn.codes.len().into())])
     }
@@ -128,8 +138,7 @@ pub async fn next_sheet(page: Labels) -> Result<HttpResponse, Refusal> {
 
 pub async fn sheet(page: Labels, query: Query<Filled>) -> Result<HttpResponse, Refusal> {
     let drawn = Drawn::read(&page.words, &query)?;
-    let address = format!("{PATH}/sheet.svg{}", drawn.address());
-    page.draw(&page.say("sheet-title"), PATH, &Body { words: &page.words, drawn, address })
+    page.draw(&page.say("sheet-title"), PATH, &Body { words: &page.words, drawn, refusal: None })
 }
 
 pub async fn sheet_picture(page: Labels, query: Query<Filled>) -> Result<HttpResponse, Refusal> {
@@ -146,8 +155,22 @@ pub async fn sheet_picture(page: Labels, query: Query<Filled>) -> Result<HttpRes
 
 /// Confirm that these labels are on the shelves.
 pub async fn hang(page: Labels, form: Form<Filled>) -> Result<HttpResponse, Refusal> {
-    let Drawn { version, codes: items } = Drawn::read(&page.words, &form)?;
-    let hung = page.scales.hang_labels.ask(HangLabels { items, version }).await.map_err(busy(&page.words))?;
-    hung.map_err(Refusal::failed)?;
-    Ok(seen_at(&format!("{PATH}?hung=true")))
+    let (words, drawn) = (&page.words, Drawn::read(&page.words, &form)?);
+    match mark_replaced(&page, &drawn).await {
+        Ok(false) => Ok(seen_at(&format!("{PATH}?hung=true"))),
+        Ok(true) => draw(&page, Told::refused(Refusal::conflict(words.say("labels-changed")), Filled::new())).await,
+        Err(refusal) => {
+            let body = Body { words, drawn, refusal: Some(refusal.said(words)) };
+            page.draw_refused(&page.say("sheet-title"), PATH, &body, &refusal)
+        }
+    }
+}
+
+/// Returns whether some labels have changed since the sheet was drawn; those stay outdated.
+async fn mark_replaced(page: &Labels, drawn: &Drawn) -> Result<bool, Refusal> {
+    let (items, version) = (drawn.codes.clone(), drawn.version);
+    let hung = page.scales.hang_labels.ask(HangLabels { items: items.clone(), version }).await;
+    hung.map_err(busy(&page.words))?.map_err(Refusal::failed)?;
+    let changed = page.scales.changed_labels.ask(LabelsChangedSince { items, version }).await;
+    changed.map_err(busy(&page.words))?.map_err(Refusal::failed)
 }

@@ -6,13 +6,13 @@ mod reasons;
 
 use actix_web::HttpResponse;
 use askama::Template;
-use chrono::FixedOffset;
+use chrono::{DateTime, FixedOffset};
 use web::live::Fragment;
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::ViewStores;
 use web::table::{Cell, TableOf};
-use web::texts::Words;
+use web::texts::{NOTHING, Words};
 
 use super::Shelves;
 use crate::shop::ShopNow;
@@ -29,10 +29,12 @@ struct Body<'a> {
 }
 
 /// What a scale is doing, in a few words.
-fn state(words: &Words, scale: &ScaleView) -> Cell {
+fn state(words: &Words, now: &ShopNow, scale: &ScaleView) -> Cell {
     let say = |key| Cell::text(words.say(key));
     let count = |key, count: usize| Cell::text(words.with(key, [("left", words.count(count).into())]));
-    match scale.phase {
+    match if now.is_current() { scale.phase } else { Phase::Unknown } {
+        Phase::Unknown => say("scale-unwatched").tone("bad"),
+        Phase::Outdated => say("scale-outdated").tone("bad"),
         Phase::Waiting => say("scale-waiting").tone("quiet"),
         Phase::NoPlan => say("scale-no-plan").tone("bad"),
         Phase::Held => say("scale-held").tone("bad"),
@@ -48,6 +50,13 @@ fn state(words: &Words, scale: &ScaleView) -> Cell {
     }
 }
 
+/// When it last answered, and how long before `at` that was.
+fn last_contact(words: &Words, scale: &ScaleView, at: DateTime<FixedOffset>) -> Cell {
+    let Some(heard_ms) = scale.heard_ms else { return Cell::text(NOTHING) };
+    let (time, age) = (words.time(heard_ms, *at.offset()), words.ago(heard_ms, at.timestamp_millis()));
+    Cell::text(words.with("scale-heard", [("time", time.into()), ("age", age.into())]))
+}
+
 /// Its last failure, and when.
 fn last_failure(words: &Words, scale: &ScaleView, offset: FixedOffset) -> Cell {
     let failure = scale.last_failure.as_deref().map(|failure| {
@@ -57,17 +66,17 @@ fn last_failure(words: &Words, scale: &ScaleView, offset: FixedOffset) -> Cell {
     Cell::text(failure.unwrap_or_default()).tone("wide")
 }
 
-fn table(words: &Words, now: &ShopNow, offset: FixedOffset) -> String {
+fn table(words: &Words, now: &ShopNow, at: DateTime<FixedOffset>) -> String {
     let model = |scale: &ScaleView| if scale.model.is_empty() { scale.title.to_owned() } else { scale.model.clone() };
     TableOf::new(words.say("scales-caption"), now.scales.iter())
         .text(words.say("column-scale"), |(name, _)| Cell::link(name.as_str(), format!("{PATH}/{name}")))
         .text(words.say("column-department"), |(_, scale)| scale.department.clone())
         .text(words.say("column-model"), |(_, scale)| model(scale))
-        .text(words.say("column-state"), |(_, scale)| state(words, scale))
+        .text(words.say("column-state"), |(_, scale)| state(words, now, scale))
         .number(words.say("column-goods"), |(_, scale)| words.count(scale.wanted))
         .number(words.say("column-left-out"), |(_, scale)| words.count(scale.left_out))
-        .text(words.say("column-heard"), |(_, scale)| words.time(scale.heard_ms.unwrap_or(0), offset))
-        .text(words.say("column-failure"), |(_, scale)| last_failure(words, scale, offset))
+        .text(words.say("column-heard"), |(_, scale)| last_contact(words, scale, at))
+        .text(words.say("column-failure"), |(_, scale)| last_failure(words, scale, *at.offset()))
         .or(words.say("scales-none"))
         .render()
         .unwrap_or_default()
@@ -75,13 +84,13 @@ fn table(words: &Words, now: &ShopNow, offset: FixedOffset) -> String {
 
 pub async fn page(page: Page<ViewStores, Shelves>) -> Result<HttpResponse, Refusal> {
     let words = &page.words;
-    let table = table(words, &page.shop.borrow(), *page.clock.now().offset());
+    let table = table(words, &page.shop.borrow(), page.clock.now());
     page.draw_live(&page.say(TITLE), PATH, "/live/scales", &Body { words, table })
 }
 
 pub async fn live(page: Page<ViewStores, Shelves>) -> Result<HttpResponse, Refusal> {
     let clock = page.clock.clone();
     page.stream(page.shop.clone(), move |words, now| {
-        vec![Fragment { name: "scales", html: table(words, now, *clock.now().offset()) }]
+        vec![Fragment { name: "scales", html: table(words, now, clock.now()) }]
     })
 }

@@ -142,3 +142,16 @@ fn labels_may_end_with_a_sum_where_the_scale_and_the_tills_can() {
         "not I00012: the labels of this scale cannot end with a sum"
     );
 }
+
+#[test]
+fn a_department_sets_prefixes_and_the_label_format_and_takes_no_third_decimal() {
+    let fine = Item { price: "1.799".parse().expect("a price"), three_decimals: true, ..item(3, 100) };
+    let mut goods = goods(1, vec![item(1, 100), Item { unit: Unit::Piece, ..item(2, 100) }, fine]);
+    let rules = [rule("25", BarcodeKind::Weight), rule("26", BarcodeKind::Pieces)];
+    goods.rules = InStoreRules::new(rules.map(|rule| rule.checked().expect("it makes sense")).into());
+    let department = ScaleDepartment { weight_prefix: 25, piece_prefix: 26, label: 3, ..ScaleDepartment::default() };
+    let wanted = wanted(&goods, &department, &Abilities { labels_max: 5, ..abilities() });
+    let sent: Vec<_> = wanted.items.values().map(|article| (article.item.barcode_prefix, article.item.label)).collect();
+    assert_eq!(sent, [(25, 3), (26, 3)]);
+    assert_eq!(wanted.left_out[0].why.to_string(), "its price has three decimals");
+}

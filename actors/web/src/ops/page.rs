@@ -44,6 +44,7 @@ pub fn menu_entry() -> Pages {
 struct OpsPage<'a> {
     words: Words,
     node: &'a Node,
+    refusal: Option<String>,
     children: &'a [ChildView],
     links: Vec<&'a ChildView>,
     letters: Vec<DeadLetter>,
@@ -69,6 +70,13 @@ impl OpsPage<'_> {
             Status::Stopped | Status::Failed => &["start"],
             Status::Starting | Status::Stuck | Status::Restarting => &["restart", "stop"],
         }
+    }
+
+    /// What to ask before an order that interrupts work.
+    fn question(&self, child: &ChildView, order: &str) -> Option<String> {
+        let question = self.words.find_with(&format!("ops-sure-{order}"), [("actor", child.path.as_str().into())])?;
+        let cuts_link = is_link(child) && order != "pause";
+        Some(if cuts_link { format!("{question} {}", self.words.say("ops-cuts-link")) } else { question })
     }
 
     fn summary(&self) -> String {
@@ -103,15 +111,22 @@ impl OpsPage<'_> {
 }
 
 pub(super) async fn show(request: HttpRequest, state: web::Data<OpsState>) -> HttpResponse {
+    draw(&request, &state, None).await
+}
+
+/// The page; after an order that does not exist, or to an unknown actor, `refused` names it.
+pub(super) async fn draw(request: &HttpRequest, state: &OpsState, refused: Option<String>) -> HttpResponse {
     let Some(seen) = state.node.look().await else { return gone() };
+    let words = Words::new(&TEXTS, Language::of(request));
     let page = OpsPage {
-        words: Words::new(&TEXTS, Language::of(&request)),
+        words,
+        refusal: refused.map(|order| words.with("ops-no-such-order", [("order", order.into())])),
         node: &state.node,
         children: &seen.children,
         links: seen.children.iter().filter(|child| is_link(child)).collect(),
         letters: state.node.dead_letters().newest().into_iter().rev().take(LETTERS_SHOWN_MAX).collect(),
     };
-    html(HttpResponse::Ok(), &page)
+    html(if page.refusal.is_some() { HttpResponse::NotFound() } else { HttpResponse::Ok() }, &page)
 }
 
 /// The sign-in form; `is_refused` after a wrong token.

@@ -228,6 +228,21 @@ async fn a_person_signs_in_and_gives_orders_from_the_page_only() {
 }
 
 #[actix_web::test]
+async fn the_page_asks_before_it_interrupts_an_actor_and_shows_a_failed_order() {
+    let served = served().await;
+    let order = served.open(Method::POST, "/ops/actors/nobody/stop").header(COOKIE, served.session().await);
+    let answer = order.header(ACCEPT, "text/html").header(ORIGIN, &served.base).send().await.expect("it answers");
+    assert_eq!(answer.status(), StatusCode::NOT_FOUND);
+    let page = answer.text().await.expect("text");
+    assert!(page.contains("“stop nobody” failed"), "{page}");
+    for (order, question) in [("stop", "Stop till/1?"), ("pause", "Pause till/1?"), ("restart", "Restart till/1?")] {
+        let form = page.split_once(&format!("/ops/actors/till/1/{order}")).expect("a form").1;
+        let before_button = form.split_once("<button").expect("a button").0;
+        assert!(before_button.contains("<details") && before_button.contains(question), "{before_button}");
+    }
+}
+
+#[actix_web::test]
 async fn the_page_is_in_the_language_of_the_operator() {
     let served = served().await;
     let cookie = served.session().await;

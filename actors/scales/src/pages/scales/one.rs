@@ -12,7 +12,7 @@ use web::sheet::{Section, Sheet, Told, seen_at};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
-use super::{PATH, last_failure, reasons, state};
+use super::{PATH, last_contact, last_failure, reasons, state};
 use crate::keeper::ScaleKeeper;
 use crate::pages::{Shelves, busy, part};
 use crate::requests::{Command, Do, NotDone, Shelf, ShowShelf, Totals};
@@ -34,13 +34,13 @@ fn facts<R>(page: &Page<R, Shelves>, scale: &ScaleView) -> Table {
     let (words, offset) = (&page.words, *page.clock.now().offset());
     let time = |at: Option<i64>| Cell::text(words.time(at.unwrap_or(0), offset));
     let rows = [
-        ("column-state", state(words, scale)),
+        ("column-state", state(words, &page.shop.borrow(), scale)),
         ("column-department", Cell::text(scale.department.clone())),
         ("scale-protocol", Cell::text(scale.title)),
         ("scale-address", Cell::text(scale.address.clone())),
         ("column-model", Cell::text(scale.model.clone())),
         ("scale-wanted", Cell::text(words.count(scale.wanted))),
-        ("column-heard", time(scale.heard_ms)),
+        ("column-heard", last_contact(words, scale, page.clock.now())),
         ("scale-checked", time(scale.checked_ms)),
         ("column-failure", last_failure(words, scale, offset)),
         ("scale-differed", Cell::text(scale.differences.join("; "))),
@@ -67,7 +67,8 @@ fn commands(words: &Words, address: String) -> Section {
 }
 
 async fn draw<R>(page: &Page<R, Shelves>, name: &str, told: Told) -> Result<HttpResponse, Refusal> {
-    let shelf = shelf(page, name).await?;
+    // The state of the scale matters most when its keeper does not answer.
+    let shelf = keeper(page, name)?.reference().ask(ShowShelf).await.ok();
     let scale = page.shop.borrow().scales.get(name).cloned().unwrap_or_default();
     let (words, address) = (&page.words, format!("{PATH}/{name}"));
     let may_act = page.may(Right::OperateScales);
@@ -80,10 +81,12 @@ async fn draw<R>(page: &Page<R, Shelves>, name: &str, told: Told) -> Result<Http
     if may_act {
         sections.push(commands(words, address));
     }
-    if scale.set_aside > 0 {
-        sections.push(part(set_aside(words, &shelf), Vec::new()));
+    if let Some(shelf) = shelf {
+        if scale.set_aside > 0 {
+            sections.push(part(set_aside(words, &shelf), Vec::new()));
+        }
+        sections.push(part(left_out(words, &shelf), Vec::new()).note(words.say("left-out-note")));
     }
-    sections.push(part(left_out(words, &shelf), Vec::new()).note(words.say("left-out-note")));
     page.draw_sheet(&title(words, "scale-title", name), PATH, &Sheet { told, sections, ..Sheet::default() })
 }
 
@@ -129,14 +132,16 @@ pub async fn act(
     form: Form<Filled>,
 ) -> Result<HttpResponse, Refusal> {
     let given = forms::text(&form, forms::ACTION);
-    let command = Command::named(given)
-        .ok_or_else(|| Refusal::bad_request(page.words.with("do-unknown", [("given", given.into())])))?;
-    let sentence = match keeper(&page, &name)?.reference().ask(Do { command }).await.map_err(busy(&page.words))? {
-        Ok(()) => return Ok(seen_at(&format!("{PATH}/{name}?done={given}"))),
-        Err(NotDone::NoClock) => page.say("scale-no-clock"),
-        Err(NotDone::NotSaved(error)) => error.to_string(),
+    let refusal = match Command::named(given) {
+        None => Refusal::bad_request(page.words.with("do-unknown", [("given", given.into())])),
+        Some(command) => match keeper(&page, &name)?.reference().ask(Do { command }).await {
+            Ok(Ok(())) => return Ok(seen_at(&format!("{PATH}/{name}?done={given}"))),
+            Ok(Err(NotDone::NoClock)) => Refusal::against_rules(page.say("scale-no-clock")),
+            Ok(Err(NotDone::NotSaved(error))) => Refusal::failed(error),
+            Err(error) => busy(&page.words)(error),
+        },
     };
-    draw(&page, &name, Told::refused(Refusal::against_rules(sentence), Filled::new())).await
+    draw(&page, &name, Told::refused(refusal, Filled::new())).await
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -159,11 +164,16 @@ pub async fn goods(
     if let Some((plu, _)) = articles.clone().nth(ROWS_MAX) {
         links.insert(0, (words.say("next-page"), format!("{address}/goods?after={}", plu - 1)));
     }
+    let shop = page.shop.borrow().clone();
+    let is_confirmed = shop.is_current()
+        && shop.is_planned
+        && shop.scales.get(name.as_str()).is_some_and(|scale| scale.failure.is_none());
     let state = |plu: &u32| {
         let refused = shelf.set_aside.iter().any(|(aside, ..)| aside == plu);
         match (refused, shelf.waiting.binary_search(plu)) {
             (true, _) => Cell::text(words.say("goods-refused")).tone("bad"),
             (false, Ok(_)) => Cell::text(words.say("goods-waiting")),
+            (false, Err(_)) if !is_confirmed => Cell::text(words.say("goods-unconfirmed")).tone("quiet"),
             (false, Err(_)) => Cell::text(words.say("goods-there")).tone("good"),
         }
     };

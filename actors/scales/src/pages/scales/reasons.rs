@@ -9,6 +9,7 @@ use crate::plan::WhyNot;
 pub(super) fn sentence(words: &Words, why: &WhyNot) -> String {
     match why {
         WhyNot::OpenPrice => words.say("left-out-open-price"),
+        WhyNot::ThirdDecimal => words.say("left-out-third-decimal"),
         WhyNot::NoPrice => words.say("left-out-no-price"),
         WhyNot::NoSums => words.say("left-out-no-sums"),
         WhyNot::GiftCard => words.say("left-out-gift-card"),

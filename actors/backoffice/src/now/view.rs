@@ -1,0 +1,97 @@
+//! What a snapshot of the chain tells one visitor at one moment: only their stores, and "unknown" where data is old.
+
+use std::collections::BTreeSet;
+
+use chrono::FixedOffset;
+use web::rights::Stores;
+
+use super::{StoreNow, TradeNow};
+use crate::tills::TillState;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Contact {
+    Online,
+    Offline,
+    Unknown,
+}
+
+#[derive(Debug)]
+pub struct TillView<'a> {
+    pub number: i64,
+    /// `None` before its first document.
+    pub state: Option<&'a TillState>,
+    pub contact: Contact,
+    /// When `contact` began, if that is known.
+    pub since_ms: Option<i64>,
+}
+
+#[derive(Debug)]
+pub struct StoreView<'a> {
+    pub now: &'a StoreNow,
+    pub contact: Contact,
+    /// When `contact` began, if that is known.
+    pub since_ms: Option<i64>,
+    pub tills: Vec<TillView<'a>>,
+}
+
+impl StoreView<'_> {
+    pub fn tills_online(&self) -> usize {
+        self.tills.iter().filter(|till| till.contact == Contact::Online).count()
+    }
+
+    /// Neither the store nor any of its tills can be selling unseen.
+    pub fn is_complete(&self) -> bool {
+        self.contact == Contact::Online && self.tills_online() == self.tills.len()
+    }
+}
+
+#[derive(Debug)]
+pub struct ChainView<'a> {
+    pub now_ms: i64,
+    pub offset: FixedOffset,
+    /// The time of the snapshot, if it is out of date.
+    pub stale_ms: Option<i64>,
+    pub stores: Vec<StoreView<'a>>,
+    pub incidents: i64,
+    pub parked: i64,
+}
+
+impl TradeNow {
+    /// `now_ms` is the machine's time.
+    pub fn view(&self, allowed: &Stores, now_ms: i64) -> ChainView<'_> {
+        let stale_ms = (now_ms > self.valid_until_ms).then_some(self.at_ms);
+        let stores = self.stores.iter().filter(|store| allowed.has(&store.code));
+        let sum = |counts: &[(String, i64)]| {
+            counts.iter().filter(|(store, _)| allowed.has(store)).map(|(_, count)| count).sum()
+        };
+        ChainView {
+            now_ms,
+            offset: self.offset(),
+            stale_ms,
+            stores: stores.map(|store| self.store_view(store, stale_ms.is_some())).collect(),
+            incidents: sum(&self.incidents),
+            parked: sum(&self.parked),
+        }
+    }
+
+    fn store_view<'a>(&self, now: &'a StoreNow, is_stale: bool) -> StoreView<'a> {
+        let known = |is_online| if is_online { Contact::Online } else { Contact::Offline };
+        let (contact, since_ms) = match is_stale {
+            true => (Contact::Unknown, Some(self.at_ms)),
+            false => (known(now.is_online()), now.link.as_ref().map(|link| link.since_ms)),
+        };
+        let report = now.presence();
+        let is_reported = contact == Contact::Online && report.is_some_and(|report| report.is_valid(self.at_ms));
+        let links = report.map_or(&[][..], |report| &report.tills);
+        let numbers = now.tills.iter().map(|till| till.till).chain(links.iter().map(|link| i64::from(link.till)));
+        let till = |number: i64| {
+            let link = links.iter().find(|link| i64::from(link.till) == number);
+            let (contact, since_ms) = match is_reported {
+                true => (known(link.is_some_and(|link| link.connected)), link.map(|link| link.since_ms)),
+                false => (Contact::Unknown, report.map(|report| report.at_ms)),
+            };
+            TillView { number, state: now.tills.iter().find(|till| till.till == number), contact, since_ms }
+        };
+        StoreView { now, contact, since_ms, tills: numbers.collect::<BTreeSet<_>>().into_iter().map(till).collect() }
+    }
+}

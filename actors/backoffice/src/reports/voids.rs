@@ -1,0 +1,94 @@
+//! Voided lines: one by one, and summed by cashier with the largest amount first. A lowered quantity counts as a void.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, HashMap};
+
+use domain::quantity::Quantity;
+use futures_util::future::BoxFuture;
+use messages::v1::catalogue::{OPERATORS, Operator};
+use migrations::entity::dataset_row;
+use migrations::entity::voided_line::{Column as VoidColumn, Entity};
+use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
+use web::report::{Cell, Column, Kind, Rows, Table};
+
+use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, read, within};
+use super::{Arguments, Report, ReportError};
+
+pub const VOIDS: Report = Report { name: "voids", by: &[], takes: &[], run: lines };
+pub const VOIDS_BY_CASHIER: Report = Report { name: "voids_by_cashier", by: &[], takes: &[], run: by_cashier };
+
+fn lines<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+    Box::pin(async move {
+        let rows = Entity::find().filter(within(arguments)).limit(DOCUMENTS_MAX as u64 + 1).all(database).await?;
+        let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
+        rows.sort_by_cached_key(|row| {
+            (row.business_day, row.store.clone(), row.till, row.sequence, row.line, !row.partial)
+        });
+        let names = names(database, rows.iter().map(|row| row.operator.clone()).collect()).await?;
+        let quantity = Column { name: "quantity", kind: Kind::Quantity, summed: false };
+        let made = Rows::new(rows)
+            .text("day", |row| row.business_day)
+            .text("store", |row| row.store.clone())
+            .text("till", |row| row.till)
+            .text("number", |row| row.sequence)
+            .column(Column::text("at"), |row| local_ms(row.at_ms, row.offset_s))
+            .word("kind", |row| row.kind.clone())
+            .text("operator", |row| row.operator.clone())
+            .text("operator_name", |row| names.get(&row.operator).cloned().unwrap_or_default())
+            .text("code", |row| row.code.clone())
+            .text("product", |row| row.name.clone())
+            .column(quantity, |row| Cell::Quantity(Quantity::from_thousandths(row.quantity)))
+            .money("amount", |row| row.amount)
+            .summed()
+            .text("approver", |row| row.approver.clone());
+        Ok(made.table())
+    })
+}
+
+fn by_cashier<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a Arguments,
+) -> BoxFuture<'a, Result<Table, ReportError>> {
+    Box::pin(async move {
+        let rows: Vec<(String, i64, i64)> = Entity::find()
+            .select_only()
+            .column(VoidColumn::Operator)
+            .column_as(VoidColumn::Line.count(), "lines")
+            .column_as(VoidColumn::Amount.sum().cast_as("BIGINT"), "amount")
+            .filter(within(arguments))
+            .group_by(VoidColumn::Operator)
+            .limit(DOCUMENTS_MAX as u64 + 1)
+            .into_tuple()
+            .all(database)
+            .await?;
+        let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
+        rows.sort_by_cached_key(|(operator, _, amount)| (Reverse(*amount), operator.clone()));
+        let names = names(database, rows.iter().map(|(operator, ..)| operator.clone()).collect()).await?;
+        let made = Rows::new(rows)
+            .text("operator", |(operator, ..)| operator.clone())
+            .text("operator_name", |(operator, ..)| names.get(operator).cloned().unwrap_or_default())
+            .count("lines", |(_, lines, _)| *lines)
+            .summed()
+            .money("amount", |(.., amount)| *amount)
+            .summed();
+        Ok(made.table())
+    })
+}
+
+/// The names of these operators, except for removed ones.
+async fn names(
+    database: &DatabaseConnection,
+    numbers: BTreeSet<String>,
+) -> Result<HashMap<String, String>, ReportError> {
+    let rows = dataset_row::Entity::find()
+        .filter(dataset_row::Column::Dataset.eq(OPERATORS))
+        .filter(dataset_row::Column::Key.is_in(numbers))
+        .filter(dataset_row::Column::Deleted.eq(false))
+        .all(database)
+        .await?;
+    let named = |row: dataset_row::Model| {
+        let operator: Operator = read(|| format!("operator {}", row.key), &row.body)?;
+        Ok((row.key, operator.name))
+    };
+    rows.into_iter().map(named).collect()
+}

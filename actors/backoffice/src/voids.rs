@@ -1,0 +1,109 @@
+//! Keeps voided lines in a table of their own, so that their reports decode no receipts. A receipt without voids
+//! causes no write.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use domain::rights::Right;
+use messages::codec::from_body;
+use messages::v1::receipt::Receipt;
+use migrations::database::Database;
+use migrations::entity::{receipt, void_backlog};
+use runtime::chore::Chore;
+use runtime::spec::ChildSpec;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, Value};
+
+use crate::bulk::{self, Shape};
+
+/// Older receipts per transaction: a few milliseconds of the node's thread.
+const BACKFILL_ROWS: u64 = 200;
+/// Leaves most of the time to new receipts.
+const BACKFILL_PAUSE: Duration = Duration::from_millis(20);
+/// The wait after an error, or after finding nothing to do.
+const BACKFILL_RETRY: Duration = Duration::from_secs(600);
+
+pub(crate) const VOIDED_LINE: Shape = Shape {
+    key: &["business_day", "store", "till", "sequence", "line", "partial"],
+    ..Shape::new(
+        "voided_line",
+        &["at_ms", "offset_s", "kind", "operator", "approver", "code", "name", "quantity", "amount"],
+    )
+};
+
+/// Append the rows of [`VOIDED_LINE`] for a receipt that is stored as `kind`.
+pub(crate) fn add_rows(rows: &mut Vec<Value>, receipt: &Receipt, kind: &str) {
+    let whole = receipt.lines.iter().filter(|line| line.voided).map(|line| (line, false, line.quantity, line.amount));
+    let partial = receipt.reductions.iter().filter_map(|less| {
+        let line = receipt.lines.iter().find(|line| line.line == less.line)?;
+        Some((line, true, less.quantity, less.amount))
+    });
+    for (line, is_partial, quantity, amount) in whole.chain(partial) {
+        let approvals = receipt.approvals.iter().filter(|approved| approved.right == Right::VoidLines.name());
+        let approvers: BTreeSet<&str> = approvals.map(|approved| approved.approver.0.as_str()).collect();
+        rows.extend([
+            Value::from(receipt.business_day),
+            receipt.store.as_str().into(),
+            i64::from(receipt.till.0).into(),
+            i64::try_from(receipt.sequence).unwrap_or(i64::MAX).into(),
+            i64::from(line.line).into(),
+            is_partial.into(),
+            receipt.at.timestamp_millis().into(),
+            i64::from(receipt.at.offset().local_minus_utc()).into(),
+            kind.into(),
+            receipt.operator.0.as_str().into(),
+            Vec::from_iter(approvers).join(", ").into(),
+            line.code.0.as_str().into(),
+            line.name.as_str().into(),
+            quantity.thousandths().into(),
+            amount.minor().into(),
+        ]);
+    }
+}
+
+/// A child that finds the voided lines of receipts that an earlier version stored.
+pub fn backfill(database: Database) -> ChildSpec<Chore> {
+    Chore::spec("trade/old-voids", Duration::ZERO, BACKFILL_RETRY, async move || read_backlog(&database).await)
+}
+
+/// Work through the backlog, each till in turn and its newest receipts first. Safe to interrupt and to run twice.
+pub async fn read_backlog(database: &Database) -> Result<(), DbErr> {
+    loop {
+        let tills = void_backlog::Entity::find().all(&database.reader).await?;
+        if tills.is_empty() {
+            return Ok(());
+        }
+        for till in tills {
+            read_page(database, &till).await?;
+            tokio::time::sleep(BACKFILL_PAUSE).await;
+        }
+    }
+}
+
+async fn read_page(database: &Database, left: &void_backlog::Model) -> Result<(), DbErr> {
+    use void_backlog::{Column, Entity};
+    let page = receipt::Entity::find()
+        .filter(receipt::Column::Store.eq(&left.store))
+        .filter(receipt::Column::Till.eq(left.till))
+        .filter(receipt::Column::Sequence.lte(left.sequence))
+        .order_by_desc(receipt::Column::Sequence)
+        .limit(BACKFILL_ROWS)
+        .all(&database.reader)
+        .await?;
+    let mut rows = Vec::new();
+    for row in &page {
+        match from_body(&row.body) {
+            Ok(receipt) => add_rows(&mut rows, &receipt, &row.kind),
+            Err(error) => tracing::warn!(uid = %row.uid, %error, "a receipt cannot be searched for voided lines"),
+        }
+    }
+    let transaction = database.begin().await?;
+    bulk::write(&transaction, &VOIDED_LINE, rows).await?;
+    let of_till = Column::Store.eq(&left.store).and(Column::Till.eq(left.till));
+    if let Some(oldest) = page.last() {
+        let rest = Entity::update_many().col_expr(Column::Sequence, (oldest.sequence - 1).into());
+        rest.filter(of_till).filter(Column::Sequence.eq(left.sequence)).exec(&transaction).await?;
+    } else {
+        Entity::delete_many().filter(of_till).exec(&transaction).await?;
+    }
+    transaction.commit().await
+}

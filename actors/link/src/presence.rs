@@ -1,0 +1,93 @@
+//! Which tills are connected to their store: the store reports it, and the head office keeps the last report in memory.
+
+use std::cell::RefCell;
+use std::time::Duration;
+
+use chrono::Utc;
+use messages::codec::{from_body, to_body};
+use runtime::chore::Chore;
+use runtime::reference::ActorRef;
+use runtime::spec::ChildSpec;
+use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+
+use crate::downlinks::{PeerStatus, Status, refresh_peers};
+use crate::requests::{Question, TILL_PRESENCE, put};
+use crate::uplink::ASK_WITHIN;
+
+/// A change is reported within this time.
+const POLL_EVERY: Duration = Duration::from_secs(1);
+/// An unchanged report is repeated, so that silence means "unknown".
+const REPEAT_EVERY: Duration = Duration::from_secs(15);
+/// Three missed reports.
+const VALID_MS: i64 = 50_000;
+/// More than any store has.
+const TILLS_MAX: usize = 1_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TillLink {
+    pub till: u32,
+    pub connected: bool,
+    /// Since when it has been connected, or disconnected.
+    pub since_ms: i64,
+}
+
+/// A store's report. A till that is not listed has not connected since the store server started.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Presence {
+    pub at_ms: i64,
+    pub tills: Vec<TillLink>,
+}
+
+impl Presence {
+    /// Decode a report that arrived at `now_ms`, and shift its times to this node's clock. Fails above 1,000 tills.
+    pub fn received(body: &[u8], now_ms: i64) -> Result<Presence, String> {
+        let Presence { at_ms, mut tills } = from_body(body).map_err(|error| error.to_string())?;
+        if tills.len() > TILLS_MAX {
+            return Err(format!("a store may report at most {TILLS_MAX} tills"));
+        }
+        for till in &mut tills {
+            till.since_ms = now_ms.saturating_sub(at_ms.saturating_sub(till.since_ms).max(0));
+        }
+        Ok(Presence { at_ms: now_ms, tills })
+    }
+
+    pub fn is_valid(&self, now_ms: i64) -> bool {
+        now_ms.saturating_sub(self.at_ms) < VALID_MS
+    }
+}
+
+/// The child of a store server that sends the reports.
+pub fn reporter(links: ActorRef<Status>, above: ActorRef<Question>) -> ChildSpec<Chore> {
+    let sent: RefCell<Option<(Instant, Vec<TillLink>)>> = RefCell::default();
+    Chore::spec("tills/presence", POLL_EVERY, POLL_EVERY, async move || {
+        let mut peers = Vec::new();
+        let is_known = refresh_peers(&links, &mut peers).await;
+        let link = |peer: &PeerStatus| {
+            Some(TillLink { till: peer.till()?, connected: peer.connected, since_ms: peer.since_ms })
+        };
+        let tills: Vec<TillLink> = peers.iter().filter_map(link).collect();
+        let is_due = sent.borrow().as_ref().is_none_or(|(at, last)| at.elapsed() >= REPEAT_EVERY || *last != tills);
+        if is_known && is_due {
+            let report = Presence { at_ms: Utc::now().timestamp_millis(), tills };
+            let answer = put(&above, TILL_PRESENCE, to_body(&report), ASK_WITHIN).await;
+            // An older head office refuses; asking it again at once would not help.
+            let is_lost = answer.is_err_and(|error| error.is_unreachable());
+            sent.replace((!is_lost).then(|| (Instant::now(), report.tills)));
+        }
+        Ok::<(), std::convert::Infallible>(())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_report_keeps_its_ages_under_a_wrong_clock_and_has_a_limit() {
+        let till = TillLink { till: 1, connected: false, since_ms: 2_000 };
+        let received = |tills| Presence::received(&to_body(&Presence { at_ms: 5_000, tills }), 900_000);
+        assert_eq!(received(vec![till]).expect("a report").tills[0].since_ms, 897_000);
+        assert!(received(vec![till; TILLS_MAX + 1]).is_err() && Presence::received(b"text", 0).is_err());
+    }
+}
