@@ -26,7 +26,8 @@ const CURRENCIES: &str = "$|us$|€|£|¥|₽|₴|₸|₹|usd|eur|gbp|rub|rur|ua
 const KILOGRAMS: &str = "kg|kgs|kgm|kilo|kilogram|kilograms|кг|килограмм|килограммы|кілограм|кілограми";
 const GRAMS: &str = "g|gr|gram|grams|г|гр|грамм|грам";
 const PIECES: &str = "pc|pcs|pce|piece|pieces|ea|each|unit|units|unit(s)|item|items|pack|bottle|шт|штука|штуки|штук|ед|од|\
-                      уп|упак|упаковка|пач|пачка|бут|бутылка|пляш|пляшка|банка|компл|комплект|набор|набір|пара";
+                      уп|упак|упаковка|пач|пачка|бут|бутылка|пляш|пляшка|банка|компл|комплект|набор|набір|пара|\
+                      единицы|одиниці|einheit|einheiten|einheit(en)|stück|stk";
 const YES: &str = "1|1.0|yes|y|true|t|on|+|✓|✔|да|д|истина|есть|так|істина";
 const NO: &str = "0|0.0|no|n|false|f|off|-|–|—|нет|н|ложь|ні|немає|хибність";
 const VAT_LABELS: &str = "%|vat|tax|ндс|пдв|% vat|% tax|% ндс|% пдв";
@@ -164,11 +165,6 @@ pub fn barcodes(cell: &str) -> Result<Vec<String>, Mistake> {
 /// `$1,234.50` or `1 234,50 руб.`; the currency is ignored. Nothing is rounded to cents. `1,234` and `1.234` are
 /// refused unless the file's decimal mark settles them.
 pub fn money(cell: &str, decimals: Decimals) -> Result<Money, Mistake> {
-    price(cell, decimals)?.exact().ok_or_else(|| refused("bad-amount", cell))
-}
-
-/// Like [`money`], with up to three decimals.
-pub fn price(cell: &str, decimals: Decimals) -> Result<Price, Mistake> {
     let number = amount(cell).ok_or_else(|| refused("bad-amount", cell))?;
     let value = match decimals {
         _ if !number.may_be_thousands || number.mark == decimals => number.value,
@@ -176,7 +172,17 @@ pub fn price(cell: &str, decimals: Decimals) -> Result<Price, Mistake> {
         // People who write a decimal comma type a decimal point too.
         Decimals::Comma | Decimals::Unknown => return Err(refused("bad-cell-thousands", cell)),
     };
-    Price::from_decimal_exact(value).ok_or_else(|| refused("bad-amount", cell))
+    Money::from_decimal_exact(value).ok_or_else(|| refused("bad-amount", cell))
+}
+
+/// A unit price for which three decimals are expected, so `1.459` is not taken for thousands. `1,459` is refused in a
+/// file with decimal points.
+pub fn price(cell: &str, decimals: Decimals) -> Result<Price, Mistake> {
+    let number = amount(cell).ok_or_else(|| refused("bad-amount", cell))?;
+    if number.may_be_thousands && ![number.mark, Decimals::Unknown].contains(&decimals) {
+        return Err(refused("bad-cell-thousands", cell));
+    }
+    Price::from_decimal_exact(number.value).ok_or_else(|| refused("bad-amount", cell))
 }
 
 /// In kilograms, unless the cell says grams. Three decimals are usual here, so `1.250` is not taken for thousands.

@@ -76,7 +76,7 @@ impl Header {
                 let is_above = other.number() < row.number();
                 cell.is_empty() || (!cell::is_number(cell) && (is_above || !is_known(row.cell(column))))
             };
-            let is_title = other.number() < row.number() && other.filled() == 1;
+            let is_title = other.filled() == 1 && (other.number() < row.number() || !other.cell(0).is_empty());
             if is_title || !other.cells().enumerate().all(fits) || !row.cells().any(is_known) {
                 continue;
             }

@@ -84,10 +84,11 @@ impl Layout {
             sample.extend((!row.is_empty()).then(|| row.clone()));
         }
         let Some(header) = Header::find(&sample, known) else { return Ok(None) };
+        let seen = Decimals::of(sample.iter().filter(|row| row.number() > header.end).flat_map(Row::cells));
         let decimals = match source {
-            Source::Csv { .. } => {
-                Decimals::of(sample.iter().filter(|row| row.number() > header.end).flat_map(Row::cells))
-            }
+            // Semicolons come from a computer set to the decimal comma, whatever some cells have.
+            Source::Csv { separator: ';', .. } if seen == Decimals::Point => Decimals::Unknown,
+            Source::Csv { .. } => seen,
             // Numeric cells say nothing about how the author types numbers into text cells.
             Source::Workbook { .. } => Decimals::Unknown,
         };

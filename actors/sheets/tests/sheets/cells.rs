@@ -35,7 +35,8 @@ fn money_is_exact_and_never_guessed() {
     );
     check(|text| cell::money(text, Point), &[("1234.00", "1,234"), ("12.50", "12.500~12,5"), ("bad-amount", "1.005")]);
     check(|text| cell::money(text, Comma), &[("12.50", "12,500~12.5"), ("bad-cell-thousands", "1.234")]);
-    check(|text| cell::price(text, Comma), &[("1.459", "1,459")]);
+    check(|text| cell::price(text, Comma), &[("1.459", "1,459"), ("bad-cell-thousands", "1.459")]);
+    check(|text| cell::price(text, Unknown), &[("1.459", "1.459")]);
     assert!(cell::money(&"9".repeat(10_000), Point).unwrap_err().args[0].1.len() < 100);
 }
 

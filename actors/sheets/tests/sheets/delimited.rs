@@ -80,7 +80,12 @@ fn shifted_cells_totals_and_the_decimal_mark_are_noticed() {
     assert_eq!(rows.iter().map(|row| row.check_width().is_ok()).collect::<Vec<_>>(), [true, false, false, true, true]);
     assert_eq!(rows.iter().map(Row::is_total).collect::<Vec<_>>(), [false, false, false, true, false]);
     assert_eq!(sheet.decimals(), Decimals::Point);
-    for (prices, mark) in [("1,5", Decimals::Comma), ("1,500", Decimals::Unknown), ("1,5\nB;1.5", Decimals::Unknown)] {
+    for (prices, mark) in [
+        ("1,5", Decimals::Comma),
+        ("1.5", Decimals::Unknown),
+        ("1,500", Decimals::Unknown),
+        ("1,5\nB;1.5", Decimals::Unknown),
+    ] {
         assert_eq!(open(format!("code;price\nA;{prices}")).unwrap().decimals(), mark);
     }
 }
