@@ -10,6 +10,7 @@ mod outages;
 mod processes;
 mod random_shifts;
 mod sandbox;
+mod saved_files;
 mod scenarios;
 mod store_pages;
 mod supervision;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::Arc;
 
-use config::{Config, ConfigError, Environment, File, FileFormat, Value};
+use config::{Config, ConfigError, Environment, FileFormat, Format, Map, Source, Value};
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
 
@@ -50,6 +50,24 @@ impl Sections {
     }
 }
 
+/// A decoded file. The library's own reader would silently replace bytes that are not UTF-8.
+#[derive(Clone, Debug)]
+struct TomlFile {
+    name: String,
+    text: String,
+}
+
+impl Source for TomlFile {
+    fn clone_into_box(&self) -> Box<dyn Source + Send + Sync> {
+        Box::new(self.clone())
+    }
+
+    fn collect(&self) -> Result<Map<String, Value>, ConfigError> {
+        let keys = Format::parse(&FileFormat::Toml, Some(&self.name), &self.text);
+        keys.map_err(|cause| ConfigError::FileParse { uri: Some(self.name.clone()), cause })
+    }
+}
+
 /// Read `file`, then variables such as `OPENSTORE_HQ__LISTEN` if the prefix is `OPENSTORE_HQ`. `T` gets all keys except
 /// the `sections`.
 pub fn read<T: DeserializeOwned>(
@@ -60,8 +78,12 @@ pub fn read<T: DeserializeOwned>(
     let refused = |reason: &dyn Display| {
         SettingsError::new(file, reason.to_string().split_whitespace().collect::<Vec<_>>().join(" "))
     };
+    // The extension may be left out.
+    let found = [file.to_owned(), file.with_added_extension("toml")].into_iter().find(|path| path.is_file());
+    let found = found.ok_or_else(|| refused(&format!("configuration file \"{}\" not found", file.display())))?;
+    let text = sheets::text::read(&found).map_err(|error| refused(&error))?;
     let sources = Config::builder()
-        .add_source(File::from(file).format(FileFormat::Toml))
+        .add_source(TomlFile { name: found.display().to_string(), text: sheets::text::plain_spaces(&text) })
         .add_source(Environment::with_prefix(prefix).prefix_separator("__").separator("__"));
     let mut keys = sources.build().and_then(|all| all.cache.into_table()).map_err(|error| refused(&error))?;
     let mut decoded = Vec::new();

@@ -7,7 +7,7 @@ use messages::v1::receipt::Tender;
 use messages::v1::till::{Answer, Counted, DiscountBy, ItemChoice, ReturnLine, TillCommand, WholeLine, WholeReceipt};
 
 use super::runner::{Failure, Runner, refuse};
-use super::script::Act;
+use super::script::{Act, ReturnLineAct};
 
 impl Runner {
     pub(super) fn command(&self, act: &Act) -> Result<TillCommand, Failure> {
@@ -48,9 +48,20 @@ impl Runner {
             }),
             Act::Return { of, lines, tender } => TillCommand::Return {
                 of: of.as_deref().map(|of| self.receipt_of(of)).transpose()?,
-                lines: lines.iter().map(|line| ReturnLine { line: line.line, quantity: line.quantity }).collect(),
+                lines: returned(lines),
                 tender: *tender,
             },
+            Act::PlanReturn { of, lines } => {
+                TillCommand::PlanReturn { of: self.receipt_of(of)?, lines: returned(lines) }
+            }
+            Act::Exchange { of, lines } => TillCommand::Exchange { of: self.receipt_of(of)?, lines: returned(lines) },
+            Act::BuyBack { data, quantity } => TillCommand::BuyBack { data: data.clone(), quantity: *quantity },
+            Act::CancelExchange {} => TillCommand::CancelExchange,
+            Act::CorrectTender { sequence, tender } => {
+                TillCommand::CorrectTender { sequence: *sequence, tender: *tender }
+            }
+            Act::RemoveDiscount { line } => TillCommand::RemoveDiscount { line: *line },
+            Act::UndoTender {} => TillCommand::UndoTender,
             Act::Cancel {} => TillCommand::Cancel,
             Act::CashIn { amount, reason, kind } => {
                 TillCommand::MoveCash { kind: kind.unwrap_or(CashKind::Loan), amount: *amount, reason: reason.clone() }
@@ -66,16 +77,17 @@ impl Runner {
             Act::SignOn { operator, pin } => TillCommand::SignOn { operator: operator.clone(), pin: pin.clone() },
             Act::SignOff {} => TillCommand::SignOff,
             Act::Lock { r#break } => TillCommand::Lock { break_: *r#break },
-            Act::Answer { old_enough, mark, price, quantity, gift, pin } => TillCommand::Answer(
+            Act::Answer { old_enough, mark, price, quantity, gift, item, pin } => TillCommand::Answer(
                 old_enough
                     .map(Answer::OldEnough)
                     .or_else(|| mark.clone().map(Answer::Mark))
                     .or_else(|| price.map(Answer::Price))
                     .or_else(|| quantity.map(Answer::Quantity))
                     .or_else(|| gift.clone().map(Answer::Gift))
+                    .or_else(|| item.clone().map(Answer::Item))
                     .or_else(|| pin.clone().map(Answer::Pin))
                     .ok_or_else(|| {
-                        refuse("no_answer", "\"answer\" needs old_enough, mark, price, quantity, gift or pin")
+                        refuse("no_answer", "\"answer\" needs old_enough, mark, price, quantity, gift, item or pin")
                     })?,
             ),
             Act::Approve { operator, pin, reason } => {
@@ -114,6 +126,10 @@ impl Runner {
             other => return Err(refuse("not_of_a_till", format!("{other:?} is not an operation of a till"))),
         })
     }
+}
+
+fn returned(lines: &[ReturnLineAct]) -> Vec<ReturnLine> {
+    lines.iter().map(|line| ReturnLine { line: line.line, quantity: line.quantity }).collect()
 }
 
 fn sum(counted: &super::script::Counted) -> Result<Counted, Failure> {

@@ -342,13 +342,20 @@ impl Runner {
                 Err(_) => {}
             }
             self.chain.revive_till(store, till).await?;
-            let closes =
-                matches!(command, TillCommand::Pay { .. } | TillCommand::Whole(_) | TillCommand::Return { .. });
+            let closes = matches!(
+                command,
+                TillCommand::Pay { .. }
+                    | TillCommand::Whole(_)
+                    | TillCommand::Return { .. }
+                    | TillCommand::Recall { .. }
+            );
             if let Some(before) = before.filter(|_| closes)
                 && let Some(receipt) = self.chain.closed_receipt(store, till, before).await?
             {
                 let change = Some(receipt.change);
-                return Ok(TillReply { receipt: Some(Box::new(receipt)), change, ..TillReply::default() });
+                // An exchange closes its return right after its sale.
+                let returned = self.chain.closed_receipt(store, till, before + 1).await?.map(Box::new);
+                return Ok(TillReply { receipt: Some(Box::new(receipt)), returned, change, ..TillReply::default() });
             }
         }
         Err(Failure::Node(anyhow::anyhow!("till {store}/{till} died {ATTEMPTS_MAX} times during one operation")))
@@ -370,11 +377,10 @@ impl Runner {
         if let (Some(id), Some(receipt)) = (&operation.id, &reply.receipt) {
             self.closed_by_id.insert(id.clone(), receipt.uid);
         }
-        let receipt = reply.receipt.as_deref().map(shown);
+        let documents = [("receipt", &reply.receipt), ("returned", &reply.returned)]
+            .map(|(name, receipt)| (name.to_owned(), receipt.as_deref().map_or(Value::Null, shown)));
         let Value::Object(mut fields) = json!(TillReply { receipts: None, ..reply }) else { return Map::new() };
-        if let Some(receipt) = receipt {
-            fields["receipt"] = receipt;
-        }
+        fields.extend(documents);
         fields.retain(|name, value| !value.is_null() && (name != "notes" || *value != json!([])));
         fields
     }

@@ -22,6 +22,8 @@ pub use super::parts::{Counted, End, TenderAct};
 
 /// Longest line of a script, in bytes: a receipt of 2,000 lines takes about 300 kB.
 const LINE_BYTES_MAX: usize = 4 << 20;
+/// Spellings of a local time.
+const TIME_FORMS: [&str; 4] = ["%Y-%m-%dT%H:%M:%S%.f", "%Y-%m-%d %H:%M:%S%.f", "%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M"];
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}{}: {reason}", file.display(), line.map(|line| format!(":{line}")).unwrap_or_default())]
@@ -104,6 +106,7 @@ pub enum Act {
         price: Option<Money>,
         quantity: Option<Quantity>,
         gift: Option<String>,
+        item: Option<ItemCode>,
         pin: Option<String>,
     },
     Approve {
@@ -219,6 +222,29 @@ pub enum Act {
         lines: Vec<ReturnLineAct>,
         tender: TenderKind,
     },
+    PlanReturn {
+        of: String,
+        #[serde(default)]
+        lines: Vec<ReturnLineAct>,
+    },
+    Exchange {
+        of: String,
+        #[serde(default)]
+        lines: Vec<ReturnLineAct>,
+    },
+    BuyBack {
+        data: String,
+        quantity: Option<Quantity>,
+    },
+    CancelExchange {},
+    CorrectTender {
+        sequence: Option<u64>,
+        tender: TenderKind,
+    },
+    RemoveDiscount {
+        line: Option<u32>,
+    },
+    UndoTender {},
     Cancel {},
     CashIn {
         amount: Money,
@@ -305,7 +331,7 @@ impl<R: BufRead> Reader<R> {
     }
 
     fn parse(&mut self, text: &str) -> Result<Operation, ScriptError> {
-        let value: Value = serde_json::from_str(text).map_err(|error| self.refuse(not_json(&error)))?;
+        let value: Value = serde_json::from_str(text).map_err(|error| self.refuse(not_json(text, &error)))?;
         let Value::Object(mut fields) = value else { return Err(self.refuse("an operation is a JSON object")) };
         let name = match fields.get("do") {
             Some(Value::String(name)) => name.clone(),
@@ -363,9 +389,9 @@ impl<R: BufRead> Reader<R> {
             return Ok(self.at.map_or(first, |before| before + Duration::seconds(1)));
         };
         let offset = self.at.map_or(FixedOffset::east_opt(0).expect("zero is an offset"), |before| *before.offset());
-        let at: Result<DateTime<FixedOffset>, ()> = DateTime::parse_from_rfc3339(&text).or_else(|_| {
-            let local = NaiveDateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M:%S%.f");
-            local.ok().and_then(|local| local.and_local_timezone(offset).single()).ok_or(())
+        let at: Result<DateTime<FixedOffset>, ()> = text.parse().or_else(|_| {
+            let local = TIME_FORMS.iter().find_map(|form| NaiveDateTime::parse_from_str(&text, form).ok());
+            local.and_then(|local| local.and_local_timezone(offset).single()).ok_or(())
         });
         at.map_err(|()| self.refuse(format!("\"at\": \"{text}\" is not a time like 2026-01-31T09:05:00")))
     }
@@ -402,7 +428,12 @@ impl<R: BufRead> Iterator for Reader<R> {
                 Ok(_) => {}
                 Err(error) => return Some(Err(self.refuse(format!("cannot be read: {error}")))),
             }
-            let Ok(text) = std::str::from_utf8(&line) else { return Some(Err(self.refuse("not UTF-8"))) };
+            let Ok(text) = std::str::from_utf8(&line) else {
+                let encoding = sheets::text::likely_encoding(&line);
+                return Some(Err(
+                    self.refuse(format!("not UTF-8 (it looks like {encoding}): save the script as UTF-8"))
+                ));
+            };
             let text = text.trim_start_matches('\u{feff}').trim();
             if !text.is_empty() {
                 let text = text.to_owned();
@@ -413,7 +444,13 @@ impl<R: BufRead> Iterator for Reader<R> {
 }
 
 /// The reason with the column only: the caller adds the correct line.
-fn not_json(error: &serde_json::Error) -> String {
+fn not_json(line: &str, error: &serde_json::Error) -> String {
+    if line.contains('\r') {
+        return "lines end with a carriage return alone: save the script with Windows or Unix line ends".to_owned();
+    }
+    if line == "[" || line == "{" {
+        return "a script has one whole JSON object on each line, and no array around them".to_owned();
+    }
     let text = error.to_string();
     let reason = text.split(" at line ").next().unwrap_or(&text);
     format!("not JSON: {reason} at column {}", error.column())
@@ -425,8 +462,8 @@ pub fn read(file: &Path) -> Result<Vec<Operation>, ScriptError> {
     let open = std::fs::File::open(file).map_err(cannot)?;
     if file.extension().is_some_and(|extension| extension == "zst") {
         let unpacked = zstd::Decoder::new(open).map_err(cannot)?;
-        Reader::new(file, std::io::BufReader::new(unpacked)).collect()
+        Reader::new(file, sheets::text::stream(unpacked).map_err(cannot)?).collect()
     } else {
-        Reader::new(file, std::io::BufReader::new(open)).collect()
+        Reader::new(file, sheets::text::stream(open).map_err(cannot)?).collect()
     }
 }

@@ -16,7 +16,7 @@ use crate::{browse, sections};
 pub enum What {
     /// Set a section from a JSON file; see deploy/TILL-SETTINGS.md.
     Put {
-        /// roles, cash, sale, tax, quick_keys, bindings, receipt_text, loyalty or scales.
+        /// roles, cash, sale, limits, tax, quick_keys, bindings, receipt_text, loyalty or scales.
         section: String,
         file: PathBuf,
         /// Only for this store.
@@ -51,7 +51,7 @@ pub enum What {
 pub(super) async fn run(what: What) -> anyhow::Result<()> {
     match what {
         What::Put { section, file, store, at } => {
-            let json = std::fs::read_to_string(&file).with_context(|| format!("{} cannot be read", file.display()))?;
+            let json = sheets::text::read(&file).with_context(|| format!("{} cannot be read", file.display()))?;
             let key = SettingsKey { section, store };
             let put = PutTillSettings { key: key.clone(), json };
             let done = publish(&at, async |change, _| Ok(change.put_till_settings.ask(put).await??)).await?;
