@@ -62,7 +62,7 @@ async fn shows_the_example(node: &Node, database: &Database, at: &str) {
         let page = read("/large-receipts", language).await;
         assert!(page.contains(&format!("<h1>{title}</h1>")) && page.contains(total), "{page}");
     }
-    assert_eq!(read("/large-receipts?format=csv", "en").await, "store,total\nS1,349.00\n");
+    assert_eq!(read("/large-receipts?format=csv", "en").await, "\u{feff}store,total\nS1,349.00\n");
 }
 
 #[test]

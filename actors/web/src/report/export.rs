@@ -1,45 +1,77 @@
-//! A table as an HTTP response: a download, or JSON for a program.
+//! A table as an HTTP response: a download, or data for a program.
 
 use actix_web::HttpResponse;
-use actix_web::http::header;
+use actix_web::http::header::{self, HeaderName};
+use sheets::write::{Format, UTF8_MARK};
 
 use super::{Table, render};
+use crate::address::escaped;
 use crate::refusal::Refusal;
 
 /// In the requested format: "csv", "xlsx", or "json", which is also the default.
 pub fn answer(name: &str, format: &str, made: &Table) -> Result<HttpResponse, Refusal> {
-    Ok(respond(name, written(name, format, made)?))
+    Ok(respond(name, written(name, format, made, UTF8_MARK)?))
 }
 
 /// The same on a blocking thread, because a year's workbook takes seconds.
 pub async fn answer_beside(name: &'static str, format: String, made: Table) -> Result<HttpResponse, Refusal> {
-    let written = actix_web::web::block(move || written(name, &format, &made)).await;
+    in_thread(name, format, made, UTF8_MARK).await
+}
+
+/// The same for the REST API. CSV has no byte order mark, which a program would take for part of the first name.
+pub async fn answer_program(name: &'static str, format: String, made: Table) -> Result<HttpResponse, Refusal> {
+    in_thread(name, format, made, b"").await
+}
+
+async fn in_thread(
+    name: &'static str,
+    format: String,
+    made: Table,
+    mark: &'static [u8],
+) -> Result<HttpResponse, Refusal> {
+    let written = actix_web::web::block(move || written(name, &format, &made, mark)).await;
     Ok(respond(name, written.map_err(Refusal::failed)??))
 }
 
-/// Content type, file extension for a download, and body.
-type Written = (&'static str, Option<&'static str>, Vec<u8>);
+/// The header that makes a browser save the response under this name, which may be any text.
+pub fn attachment(file_name: &str) -> (HeaderName, String) {
+    let plain = file_name.replace(|letter: char| !letter.is_ascii_alphanumeric() && !"-_. ".contains(letter), "_");
+    let exact = if plain == file_name { String::new() } else { format!("; filename*=UTF-8''{}", escaped(file_name)) };
+    (header::CONTENT_DISPOSITION, format!("attachment; filename=\"{plain}\"{exact}"))
+}
 
-fn respond(name: &str, (kind, end, body): Written) -> HttpResponse {
+/// The format of a download (`None` for JSON), and the body.
+type Written = (Option<Format>, Vec<u8>);
+
+fn respond(name: &str, (format, body): Written) -> HttpResponse {
     let mut response = HttpResponse::Ok();
-    response.insert_header((header::CONTENT_TYPE, kind)).insert_header((header::CACHE_CONTROL, "no-store"));
-    if let Some(end) = end {
-        response.insert_header((header::CONTENT_DISPOSITION, format!("attachment; filename=\"{name}.{end}\"")));
+    response.content_type(format.map_or("application/json", Format::content_type));
+    response.insert_header((header::CACHE_CONTROL, "no-store"));
+    if let Some(format) = format {
+        response.insert_header(attachment(&format!("{name}.{}", format.extension())));
     }
     response.body(body)
 }
 
-fn written(name: &str, format: &str, made: &Table) -> Result<Written, Refusal> {
+fn written(name: &str, format: &str, made: &Table, csv_mark: &[u8]) -> Result<Written, Refusal> {
     Ok(match format {
-        "csv" => ("text/csv; charset=utf-8", Some("csv"), render::csv(made)),
-        "xlsx" => (
-            "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
-            Some("xlsx"),
-            render::xlsx(name, made).map_err(Refusal::failed)?,
-        ),
-        "" | "json" => ("application/json", None, serde_json::to_vec(&render::json(made)).map_err(Refusal::failed)?),
+        "csv" => (Some(Format::Csv), [csv_mark, &render::guarded_csv(made)].concat()),
+        "xlsx" => (Some(Format::Xlsx), render::xlsx(name, made).map_err(Refusal::failed)?),
+        "" | "json" => (None, serde_json::to_vec(&render::json(made)).map_err(Refusal::failed)?),
         other => {
             return Err(Refusal::bad_request(format!("\"{other}\" is not a format: choose csv, json or xlsx.")));
         }
     })
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_file_name_stays_text_in_its_header() {
+        assert_eq!(super::attachment("sales.csv").1, "attachment; filename=\"sales.csv\"");
+        assert_eq!(
+            super::attachment("я\";\r\n.csv").1,
+            "attachment; filename=\"_____.csv\"; filename*=UTF-8''%D1%8F%22%3B%0D%0A.csv"
+        );
+    }
 }

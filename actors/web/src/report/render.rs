@@ -2,9 +2,11 @@
 
 use std::fmt::Write as _;
 
+use domain::money::Money;
 use rust_decimal::prelude::ToPrimitive;
 use rust_xlsxwriter::{Format, Workbook, XlsxError};
 use serde_json::{Map, Value};
+use sheets::write::guard;
 
 use super::{Cell, Kind, Table};
 
@@ -40,14 +42,27 @@ pub fn text(table: &Table) -> String {
     text
 }
 
-/// # Panics
-/// Never: writing to memory does not fail.
+/// For standard output: every cell as it is.
 pub fn csv(table: &Table) -> Vec<u8> {
+    csv_with(table, Cell::to_string)
+}
+
+/// For a file that a spreadsheet may open: no text can run as a formula.
+pub fn guarded_csv(table: &Table) -> Vec<u8> {
+    // A column that also holds words, such as "no limit", has its amounts as text.
+    let is_amount = |text: &str| text.parse::<Money>().is_ok_and(|amount| amount.to_string() == text);
+    csv_with(table, |cell| match cell {
+        Cell::Text(text) | Cell::Word(text) if !is_amount(text) => guard(text).into_owned(),
+        other => other.to_string(),
+    })
+}
+
+fn csv_with(table: &Table, written: impl Fn(&Cell) -> String) -> Vec<u8> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     let mut record = |cells: Vec<String>| writer.write_record(cells).expect("memory takes all that is written to it");
     record(table.columns.iter().map(|column| column.name.to_owned()).collect());
     for row in &table.rows {
-        record(row.iter().map(Cell::to_string).collect());
+        record(row.iter().map(&written).collect());
     }
     writer.into_inner().expect("memory takes all that is written to it")
 }
@@ -76,6 +91,8 @@ pub fn xlsx(title: &str, table: &Table) -> Result<Vec<u8>, XlsxError> {
     let money = Format::new().set_num_format("#,##0.00");
     let money_total = money.clone().set_bold();
     let bold = Format::new().set_bold();
+    // Keeps a leading `=` text even after the cell is edited.
+    let plain = Format::new().set_num_format("@");
     let sheet = book.add_worksheet();
     sheet.set_name(title)?.set_freeze_panes(1, 0)?;
     for (index, column) in (0u16..).zip(&table.columns) {
@@ -87,7 +104,7 @@ pub fn xlsx(title: &str, table: &Table) -> Result<Vec<u8>, XlsxError> {
         number += 1;
         for (index, cell) in (0u16..).zip(row) {
             match cell {
-                Cell::Text(text) | Cell::Word(text) => sheet.write(number, index, text)?,
+                Cell::Text(text) | Cell::Word(text) => sheet.write_string_with_format(number, index, text, &plain)?,
                 Cell::Count(count) => sheet.write(number, index, *count)?,
                 Cell::Quantity(quantity) => sheet.write(number, index, quantity.to_decimal().to_f64())?,
                 Cell::Money(amount) => sheet.write_with_format(number, index, amount.to_decimal().to_f64(), &money)?,
