@@ -5,6 +5,7 @@
 
 mod book;
 mod change;
+mod import;
 mod look;
 
 use std::path::PathBuf;
@@ -121,6 +122,8 @@ pub enum What {
     /// Customers: add, show, list.
     #[command(subcommand)]
     Customer(Customers),
+    /// Import customers, cards and gift cards from a file. (Stop the head office first.)
+    Import(import::Import),
     /// Block all cards of a customer, or one card, and print what stores may still spend. (Stop the head office first.)
     Block {
         number: String,
@@ -249,7 +252,7 @@ pub enum What {
         /// Money on each card; if omitted, cards are loaded when they are sold.
         #[arg(long, default_value = "")]
         value: String,
-        /// Days of validity; for ever if omitted.
+        /// Days of validity; as in the till settings if omitted.
         #[arg(long, default_value = "")]
         valid_days: String,
         #[arg(long)]
@@ -288,6 +291,7 @@ async fn run(what: What) -> anyhow::Result<()> {
         What::Customer(Customers::Add(new)) => change::add(new).await,
         What::Customer(Customers::Show { number, shown }) => look::customer(&number, &shown).await,
         What::Customer(Customers::List(shown)) => look::customers(&shown).await,
+        What::Import(file) => import::run(file).await,
         What::Block { number, card_only, at } => change::block(&at, &number, card_only, true).await,
         What::Unblock { number, card_only, at } => change::block(&at, &number, card_only, false).await,
         What::Replace { old, new, at } => change::replace(&at, &old, &new).await,

@@ -6,6 +6,7 @@
 
 pub mod changes;
 pub mod gift;
+pub mod import;
 pub mod tables;
 pub mod words;
 
@@ -13,7 +14,7 @@ use std::sync::LazyLock;
 
 use web::texts::{Language, Texts, Words};
 
-pub static TEXTS: LazyLock<Texts> = web::locales!("accounts.ftl");
+pub static TEXTS: LazyLock<Texts> = web::locales!("accounts.ftl", "import.ftl");
 
 /// For everything that is not a page.
 pub fn english() -> Words {

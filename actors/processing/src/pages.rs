@@ -9,11 +9,13 @@ mod changes;
 mod customer;
 mod customers;
 mod gift;
+mod import;
 mod lists;
 mod refused;
 mod requests;
 mod statement;
 mod stores;
+mod upload;
 
 use std::sync::Arc;
 
@@ -41,6 +43,7 @@ use crate::machine::customer::Customer;
 use crate::machine::root::Root;
 use api::body::{Capture, Hold, Spend, TopUp, Transfer, Void};
 use api::posts;
+pub use import::Uploads;
 use refused::Reason;
 
 /// A customer's current tier in the chain's programme; none: there are no tiers. The error is for the log.
@@ -53,6 +56,7 @@ pub struct Accounts {
     pub clock: Clock,
     /// Tiers follow from what was bought, which the trade knows.
     pub tier: Tier,
+    pub uploads: Uploads,
 }
 
 impl Ground for Accounts {
@@ -97,12 +101,16 @@ fn routes() -> Vec<Guarded> {
         get(gift::PATH, view, |route| route.to(gift::page)),
         post(gift::PATH, change, |route| route.to(gift::change)),
         get("/accounts/gift/numbers", change, |route| route.to(gift::numbers)),
+        get(import::PATH, change, |route| route.to(import::page)),
+        post(import::PATH, change, |route| route.to(import::submit)),
+        post("/accounts/import/file", change, |route| route.to(import::upload)),
         get("/accounts/{owner}", view, |route| route.to(customer::page)),
         post("/accounts/{owner}", change, |route| route.to(customer::change)),
         get("/api/accounts/openapi.json", view, |route| route.to(api::openapi)),
         get("/api/accounts/customers/{number}", view, |route| route.to(api::customer)),
         get("/api/accounts/customers/{number}/balance", view, |route| route.to(api::balance)),
         get("/api/accounts/customers/{number}/statement", view, |route| route.to(api::statement)),
+        post("/api/accounts/import", change, |route| route.to(api::import::post)),
         post("/api/accounts/hold", pay, |route| route.to(posts::post::<Hold>)),
         post("/api/accounts/capture", pay, |route| route.to(posts::post::<Capture>)),
         post("/api/accounts/void", pay, |route| route.to(posts::post::<Void>)),
@@ -125,7 +133,8 @@ type Answer = Result<HttpResponse, Refusal>;
 
 /// A page with the tabs of all accounts above it.
 fn draw<R>(page: &Page<R, Accounts>, title: &str, sheet: Sheet) -> Answer {
-    let tabs = TABS.map(|(href, label)| (href, page.say(label))).to_vec();
+    let mut tabs = TABS.map(|(href, label)| (href, page.say(label))).to_vec();
+    tabs.extend(page.may(ChangeAccounts).then(|| (import::PATH, page.say("tab-import"))));
     page.draw_sheet(title, PATH, &Sheet { tabs, ..sheet })
 }
 
@@ -143,9 +152,8 @@ fn told(words: &Words, done: &str) -> Told {
     })
 }
 
-/// Refused by a rule: the page again, as it was filled in.
-fn against(words: &Words, reason: &impl Reason, sent: Filled) -> Told {
-    Told::refused(Refusal::against_rules(reason.said(words)), sent)
+fn against(words: &Words, reason: &impl Reason) -> Refusal {
+    Refusal::against_rules(reason.said(words))
 }
 
 /// The language of a list: files are for machines.
@@ -165,6 +173,15 @@ async fn ask<R, T: Send + 'static>(
     work: impl FnOnce(&mut Root, Now) -> T + Send + 'static,
 ) -> Result<T, Refusal> {
     page.root.ask(ids, work).await.map_err(|error| Refusal::busy(error.said(&page.words)))
+}
+
+/// [`ask`] for work that a rule may refuse.
+async fn change<R, T: Send + 'static, E: Reason + Send + 'static>(
+    page: &Page<R, Accounts>,
+    ids: Vec<TransferId>,
+    work: impl FnOnce(&mut Root, Now) -> Result<T, E> + Send + 'static,
+) -> Result<T, Refusal> {
+    ask(page, ids, work).await?.map_err(|reason| against(&page.words, &reason))
 }
 
 async fn look<R, T: Send + 'static>(

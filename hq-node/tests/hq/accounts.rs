@@ -7,6 +7,8 @@ mod api;
 mod audit;
 #[path = "accounts/campaigns.rs"]
 mod campaigns;
+#[path = "accounts/import.rs"]
+mod import;
 #[path = "accounts/office.rs"]
 mod office;
 #[path = "accounts/pages.rs"]

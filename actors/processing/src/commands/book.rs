@@ -87,6 +87,14 @@ pub(super) async fn look(at: &Office) -> anyhow::Result<(Root, Now, DatabaseStor
     Ok((root, now(writer.elapsed_ms()), store))
 }
 
+/// The root as of now, or an empty one if the head office has no book file yet.
+pub(super) async fn look_or_empty(at: &Office) -> anyhow::Result<Root> {
+    if matches!(at.location()?, Location::File(_)) && !at.folder()?.join(FILE).exists() {
+        return Ok(Root::new(Policy::default()));
+    }
+    Ok(look(at).await?.0)
+}
+
 /// Change the root of a head office that is not running, in one block.
 pub(super) async fn change<R, E>(at: &Office, work: impl FnOnce(&mut Root, Now) -> Result<R, E>) -> anyhow::Result<R>
 where

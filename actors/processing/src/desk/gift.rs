@@ -31,7 +31,7 @@ pub struct Batch {
     pub count: usize,
     /// Zero: the cards are loaded when they are sold.
     pub value: i64,
-    /// None: for ever.
+    /// None: as the chain's gift card rules say.
     pub valid_days: Option<i32>,
 }
 
@@ -104,6 +104,9 @@ pub fn issue(
     by: &OperatorNumber,
     now: Now,
 ) -> Result<Vec<String>, GiftError> {
+    if batch.value > 0 {
+        root.check_gift_load(None, batch.value, now.moment.day).map_err(DeskError::Gift)?;
+    }
     let mut numbers = Vec::with_capacity(random.len());
     for random in random {
         let number = gift_number(&batch.prefix, *random);

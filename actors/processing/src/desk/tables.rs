@@ -67,7 +67,7 @@ pub fn customers(words: &Words, customers: &[Customer]) -> Table {
 
 pub fn sums(words: &Words, sums: &BTreeMap<(u32, AccountKind), Sum>) -> Table {
     Rows::new(sums)
-        .text("asset", |((asset, _), _)| asset.to_string())
+        .word("asset", |((asset, _), _)| asset.to_string())
         .text("kind", |((_, kind), _)| kind_word(words, *kind))
         .count("accounts", |(_, sum)| sum.accounts)
         .money("balance", |(_, sum)| i64::try_from(sum.balance).unwrap_or(i64::MAX))
@@ -89,7 +89,7 @@ pub fn cards(words: &Words, customer: &Customer, whole: bool) -> Table {
 pub fn wallets(wallets: &[WalletNow]) -> Table {
     Rows::new(wallets)
         .word("wallet", |now| wallet_word(now.wallet))
-        .text("asset", |now| now.asset.to_string())
+        .word("asset", |now| now.asset.to_string())
         .money("balance", |now| now.balance)
         .money("free", |now| now.free)
         .money("held", |now| now.held)
@@ -113,7 +113,7 @@ pub fn lots(words: &Words, wallets: &[WalletNow], names: &Names) -> Table {
     };
     Rows::new(wallets.iter().flat_map(|now| now.lots.iter().map(move |lot| (now, lot))))
         .word("wallet", |(now, _)| wallet_word(now.wallet))
-        .text("asset", |(now, _)| now.asset.to_string())
+        .word("asset", |(now, _)| now.asset.to_string())
         .text("place", |(_, lot)| place(lot))
         .money("amount", |(_, lot)| lot.slice.amount)
         .money("held", |(_, lot)| lot.held)
@@ -137,7 +137,7 @@ pub fn exposure(words: &Words, wallets: &[WalletNow], names: &Names) -> Table {
     Rows::new(parts)
         .text("store", |(_, store, ..)| names.name(words, *store))
         .word("wallet", |(now, ..)| wallet_word(now.wallet))
-        .text("asset", |(now, ..)| now.asset.to_string())
+        .word("asset", |(now, ..)| now.asset.to_string())
         .text("what", |(.., is_set_aside)| right_text(words, *is_set_aside))
         .money("amount", |(_, _, amount, _)| *amount)
         .table()
@@ -225,7 +225,7 @@ pub fn leases(words: &Words, leases: &[Lease], names: &Names) -> Table {
         .text("store", |lease| names.name(words, lease.store))
         .text("what", |lease| right_text(words, lease.quarantined))
         .text("wallet", |lease| kind_word(words, lease.wallet))
-        .text("asset", |lease| lease.asset.to_string())
+        .word("asset", |lease| lease.asset.to_string())
         .count("customers", |lease| lease.accounts)
         .money("amount", |lease| lease.amount)
         .table()
@@ -246,7 +246,7 @@ pub fn budgets(words: &Words, budgets: &[BudgetNow]) -> Table {
         |minor: Option<i64>| minor.map_or_else(|| words.say("budget-none"), |minor| amount_text(words, minor));
     Rows::new(budgets)
         .count("campaign", |now| now.campaign)
-        .text("asset", |now| now.asset.to_string())
+        .word("asset", |now| now.asset.to_string())
         .money("given", |now| now.given)
         .text("budget", |now| or_none(now.budget))
         .text("left", |now| or_none(now.budget.map(|budget| budget - now.given)))

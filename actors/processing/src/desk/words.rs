@@ -126,6 +126,21 @@ pub fn birthday(text: &str) -> Option<(u32, u32)> {
     NaiveDate::from_ymd_opt(2024, month, day).map(|_| (month, day))
 }
 
+pub fn birthday_text((month, day): (u32, u32)) -> String {
+    format!("{month:02}-{day:02}")
+}
+
+/// The code of the currency, or the number of a programme.
+pub fn asset_text(words: &Words, asset: u32) -> String {
+    words.word(&asset.to_string())
+}
+
+/// The inverse of [`asset_text`]; the currency's number is taken too.
+pub fn asset_named(text: &str) -> Option<u32> {
+    let is_money = text.eq_ignore_ascii_case(&asset_text(&super::english(), MONEY_ASSET));
+    if is_money { Some(MONEY_ASSET) } else { text.parse().ok().filter(|asset| *asset > 0) }
+}
+
 /// The customer's wallet of this kind; if there are several, the asset must say which.
 pub fn wallet_of(customer: &Customer, wallet: Wallet, asset: Option<u32>) -> Option<AccountId> {
     let is_it = |held: &&Held| held.wallet == wallet && asset.is_none_or(|asset| held.asset == asset);
@@ -142,7 +157,7 @@ pub fn wallet_key(wallet: Wallet, asset: u32) -> String {
 /// A wallet's display name.
 pub fn wallet_text(words: &Words, wallet: Wallet, asset: u32) -> String {
     let kind = words.word(wallet_word(wallet));
-    words.with("wallet-numbered", [("kind", kind.into()), ("asset", asset.to_string().into())])
+    words.with("wallet-numbered", [("kind", kind.into()), ("asset", asset_text(words, asset).into())])
 }
 
 pub fn wallet_of_key(key: &str) -> Option<(Wallet, u32)> {

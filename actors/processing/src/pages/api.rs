@@ -5,6 +5,7 @@
 
 pub mod body;
 pub mod error;
+pub(super) mod import;
 pub mod posts;
 
 use actix_web::HttpResponse;

@@ -2,7 +2,9 @@
 
 use domain::ids::OperatorNumber;
 use domain::money::Money;
+use web::forms::stale::is_stamped;
 use web::forms::{ACTION, Button, Field, Filled, Form, Kind, button, text};
+use web::sheet::Told;
 use web::texts::Words;
 
 use super::customer::Seen;
@@ -12,11 +14,11 @@ use crate::desk::changes::{
 };
 use crate::desk::tables::numbered;
 use crate::desk::words::{
-    MONEY_ASSET, WALLETS, amount, birthday, card_word, new_operation, operation_of, operation_text, signed_amount,
-    wallet_key, wallet_named, wallet_of_key, wallet_text, wallet_word,
+    MONEY_ASSET, WALLETS, amount, asset_named, asset_text, birthday, birthday_text, card_word, decimal, new_operation,
+    operation_of, operation_text, signed_amount, wallet_key, wallet_named, wallet_of_key, wallet_text, wallet_word,
 };
 use crate::machine::Now;
-use crate::machine::customer::{Card, CardState, Held};
+use crate::machine::customer::{Card, CardState, Customer, Held};
 use crate::machine::root::looks::WalletNow;
 use crate::machine::root::{AskedFor, Done, PeopleError, Root};
 
@@ -24,53 +26,94 @@ fn does(words: &Words, value: &'static str, label: &str) -> Button {
     button(value, words.say(label))
 }
 
-pub(super) fn card_forms(words: &Words, seen: &Seen, path: &str) -> Vec<Form> {
-    let form = |title, buttons| Form::post(words.say(title), path, buttons);
-    let field = |name, label, kind| field(words, name, label, kind);
-    let day_max = || field("day_max", "field-day-max", Kind::Amount).optional();
-    let mut forms = vec![
-        form("card-add", vec![does(words, "add_card", "button-add")])
-            .fields(vec![field("number", "field-number", Kind::Text), day_max()]),
+/// If the sent form would overwrite a change made since it was opened: that change. Nothing delays a block.
+pub(super) fn stale(words: &Words, customer: &Customer, sent: &Filled) -> Option<Told> {
+    let form = match text(sent, ACTION) {
+        "limit_card" | "unblock_card" => card_form,
+        "rename" => name_form,
+        "brought" => referrer_form,
+        "wallet" => limit_form,
+        _ => return None,
+    };
+    form(words, customer, "").stale(words, sent)
+}
+
+fn which_card(words: &Words, customer: &Customer, label: &str) -> Field {
+    let named = |card: &Card| format!("{} ({})", card.number, words.word(card_word(card.state)));
+    field(words, "card", label, choices(customer.cards.iter().map(|card| (card.number.clone(), named(card)))))
+}
+
+fn day_max_field(words: &Words) -> Field {
+    field(words, "day_max", "field-day-max", Kind::Amount).optional()
+}
+
+fn card_form(words: &Words, customer: &Customer, path: &str) -> Form {
+    let buttons = vec![
+        does(words, "block_card", "button-block").asks(words.say("card-block-sure")),
+        does(words, "unblock_card", "button-unblock"),
+        does(words, "limit_card", "card-set-limit"),
     ];
-    let cards = &seen.customer.cards;
-    if !cards.is_empty() {
-        let named = |card: &Card| format!("{} ({})", card.number, words.word(card_word(card.state)));
-        let which = || choices(cards.iter().map(|card| (card.number.clone(), named(card))));
-        let change = vec![
-            does(words, "block_card", "button-block").asks(words.say("card-block-sure")),
-            does(words, "unblock_card", "button-unblock"),
-            does(words, "limit_card", "card-set-limit"),
-        ];
-        forms.push(form("card-change", change).fields(vec![field("card", "field-card", which()), day_max()]));
-        let replace = does(words, "replace_card", "button-replace").asks(words.say("sure"));
-        forms.push(
-            form("card-replace", vec![replace]).note(words.say("card-replace-note")).fields(vec![
-                field("card", "field-old-card", which()),
-                field("number", "field-new-number", Kind::Text),
-            ]),
-        );
+    let form = Form::post(words.say("card-change"), path, buttons)
+        .fields(vec![which_card(words, customer, "field-card"), day_max_field(words)]);
+    customer.cards.iter().fold(form, |form, Card { number, state, day_max, .. }| {
+        let label = |key| format!("{number}, {}", words.say(key));
+        form.watching(format!("state.{number}"), label("column-state"), words.word(card_word(*state))).watching(
+            format!("limit.{number}"),
+            label("column-limit-of-a-day"),
+            day_max.map(decimal).unwrap_or_default(),
+        )
+    })
+}
+
+fn name_form(words: &Words, customer: &Customer, path: &str) -> Form {
+    let born = customer.birthday.map(birthday_text).unwrap_or_default();
+    Form::post(words.say("customer-rename"), path, vec![does(words, "rename", "save")]).guarded().fields(vec![
+        field(words, "name", "field-name", Kind::Text).with(&customer.name),
+        field(words, "birthday", "field-birthday", Kind::Text).optional().with(born),
+    ])
+}
+
+fn referrer_form(words: &Words, customer: &Customer, path: &str) -> Form {
+    let referrer = customer.referred_by.map(|owner| owner.to_string()).unwrap_or_default();
+    Form::post(words.say("customer-brought"), path, vec![does(words, "brought", "save")])
+        .note(words.say("customer-brought-note"))
+        .fields(vec![field(words, "brought_by", "field-brought-by-or-nobody", Kind::Text).optional()])
+        .watching("referrer", words.say("fact-brought-by"), referrer)
+}
+
+fn limit_form(words: &Words, customer: &Customer, path: &str) -> Form {
+    let kinds = choices(WALLETS.map(wallet_word).map(|word| (word.to_owned(), words.word(word))));
+    let form = Form::post(words.say("wallet-open"), path, vec![does(words, "wallet", "save")]).fields(vec![
+        field(words, "wallet", "field-kind", kinds),
+        field(words, "asset", "field-asset", Kind::Text).with(asset_text(words, MONEY_ASSET)),
+        field(words, "limit", "field-limit", Kind::Amount).with("0.00"),
+    ]);
+    customer.wallets.iter().fold(form.guarded(), |form, &Held { wallet, asset, limit }| {
+        let label = format!("{}, {}", words.say("field-limit"), wallet_text(words, wallet, asset));
+        form.watching(wallet_key(wallet, asset), label, decimal(limit))
+    })
+}
+
+pub(super) fn card_forms(words: &Words, Seen { customer, .. }: &Seen, path: &str) -> Vec<Form> {
+    let form = |title, button| Form::post(words.say(title), path, vec![button]);
+    let number = |label| field(words, "number", label, Kind::Text);
+    let add = form("card-add", does(words, "add_card", "button-add"));
+    let mut forms = vec![add.fields(vec![number("field-number"), day_max_field(words)])];
+    if !customer.cards.is_empty() {
+        let replace =
+            form("card-replace", does(words, "replace_card", "button-replace").asks(words.say("card-replace-sure")))
+                .note(words.say("card-replace-note"))
+                .fields(vec![which_card(words, customer, "field-old-card"), number("field-new-number")]);
+        forms.extend([card_form(words, customer, path), replace]);
     }
-    forms.push(form("customer-rename", vec![does(words, "rename", "save")]).fields(vec![
-        field("name", "field-name", Kind::Text).with(&seen.customer.name),
-        field("birthday", "field-birthday", Kind::Text).optional(),
-    ]));
-    forms.push(
-        form("customer-brought", vec![does(words, "brought", "save")])
-            .note(words.say("customer-brought-note"))
-            .fields(vec![field("brought_by", "field-brought-by-or-nobody", Kind::Text).optional()]),
-    );
+    forms.extend([name_form(words, customer, path), referrer_form(words, customer, path)]);
     forms
 }
 
 pub(super) fn wallet_forms(words: &Words, seen: &Seen, path: &str) -> Vec<Form> {
     let form = |title, buttons| Form::post(words.say(title), path, buttons);
     let field = |name, label, kind| field(words, name, label, kind);
-    let kinds = choices(WALLETS.map(wallet_word).map(|word| (word.to_owned(), words.word(word))));
-    let mut forms = vec![form("wallet-open", vec![does(words, "wallet", "save")]).fields(vec![
-        field("wallet", "field-kind", kinds),
-        field("asset", "field-asset", Kind::Whole).with(MONEY_ASSET.to_string()),
-        field("limit", "field-limit", Kind::Amount).with("0.00"),
-    ])];
+    let mut forms = vec![limit_form(words, &seen.customer, path)];
     let other = || field("number", "field-other", Kind::Text);
     if !seen.wallets.is_empty() {
         let keys = seen.wallets.iter().map(|now| (now.wallet, now.asset));
@@ -85,12 +128,15 @@ pub(super) fn wallet_forms(words: &Words, seen: &Seen, path: &str) -> Vec<Form> 
                 .fields(vec![which.clone(), sum(), field("reason", "field-reason", Kind::Text)]),
         );
         forms.push(
-            form("wallet-transfer", vec![does(words, "transfer", "wallet-move")])
-                .hidden("operation", operation())
-                .fields(vec![which, other(), sum()]),
+            form(
+                "wallet-transfer",
+                vec![does(words, "transfer", "wallet-move").asks(words.say("wallet-transfer-sure"))],
+            )
+            .hidden("operation", operation())
+            .fields(vec![which, other(), sum()]),
         );
     }
-    let merge = does(words, "merge", "button-merge").asks(words.say("sure"));
+    let merge = does(words, "merge", "button-merge").asks(words.say("merge-sure"));
     forms.push(form("merge-form", vec![merge]).note(words.say("merge-note")).fields(vec![other()]));
     forms
 }
@@ -101,14 +147,18 @@ pub(super) fn block_form(words: &Words, seen: &Seen, path: &str) -> Form {
     }
     let exposed = seen.wallets.iter().map(WalletNow::at_stores).sum();
     let exposed = [("amount", words.money(Money::from_minor(exposed)).into())];
-    let block = does(words, "block", "button-block").asks(words.say("sure"));
+    let block = does(words, "block", "button-block").asks(words.say("customer-block-sure"));
     Form::post(words.say("customer-block"), path, vec![block]).note(words.with("customer-block-note", exposed))
 }
 
 pub(super) fn unmerge_form(words: &Words, merge: u64, from: u64, path: &str) -> Form {
-    Form::post(words.say("merge-undo"), path, vec![does(words, "unmerge", "button-undo")])
-        .hidden("merge", merge.to_string())
-        .note(numbered(words, "merge-undo-note", from))
+    Form::post(
+        words.say("merge-undo"),
+        path,
+        vec![does(words, "unmerge", "button-undo").asks(words.say("merge-undo-sure"))],
+    )
+    .hidden("merge", merge.to_string())
+    .note(numbered(words, "merge-undo-note", from))
 }
 
 fn day_max(sent: &Filled) -> Result<Option<i64>, ChangeError> {
@@ -137,7 +187,8 @@ pub(super) fn carry(
             let born = given(sent, "birthday").map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
             root.update_customer(owner, |customer| {
                 customer.name = name;
-                customer.birthday = born.or(customer.birthday);
+                // Only a form that showed the birthday can clear it.
+                customer.birthday = if is_stamped(sent) { born } else { born.or(customer.birthday) };
             })?;
         }
         "add_card" => add_card(root, owner, Card { day_max: day_max(sent)?, ..card(number.to_owned()) })?,
@@ -159,7 +210,7 @@ pub(super) fn carry(
         }
         "wallet" => {
             let wallet = wallet_named(text(sent, "wallet")).ok_or(ChangeError::Wallet)?;
-            let asset = text(sent, "asset").parse().ok().filter(|asset| *asset > 0).ok_or(ChangeError::Asset)?;
+            let asset = asset_named(text(sent, "asset")).ok_or(ChangeError::Asset)?;
             let limit = signed_amount(&typed_amount(sent, "limit"))?;
             set_wallet(root, owner, Held { wallet, asset, limit })?;
         }

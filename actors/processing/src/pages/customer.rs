@@ -15,12 +15,11 @@ use web::texts::Words;
 use super::{
     Accounts, Answer, PATH, against, ask, by, changes, customer_path, draw, file, list, look, statement, told, words_of,
 };
-use crate::desk::changes::ChangeError;
 use crate::desk::tables::{self, Names, numbered};
-use crate::desk::words::{moment, operation_of, wallet_of_key};
+use crate::desk::words::{birthday_text, moment, operation_of, wallet_of_key};
 use crate::machine::customer::Customer;
+use crate::machine::root::Merge;
 use crate::machine::root::looks::WalletNow;
-use crate::machine::root::{Merge, PeopleError};
 use crate::statement::Wanted;
 
 /// Movements shown on a page.
@@ -79,7 +78,7 @@ fn chosen(seen: &Seen, query: &Query) -> Option<(Wallet, u32, AccountId)> {
     Some((now.wallet, now.asset, now.account))
 }
 
-async fn shown<R>(page: &Page<R, Accounts>, owner: &str, query: &Query, told: Told) -> Answer {
+async fn shown<R>(page: &Page<R, Accounts>, owner: &str, query: &Query, mut told: Told) -> Answer {
     let (words, seen) = (&page.words, seen(page, owner).await?);
     let path = customer_path(seen.customer.owner);
     let may_change = page.may(Right::ChangeAccounts);
@@ -106,14 +105,15 @@ async fn shown<R>(page: &Page<R, Accounts>, owner: &str, query: &Query, told: To
 
     if let Some((wallet, asset, account)) = chosen(&seen, query) {
         let offset = *page.clock.now().offset();
-        let as_of = match query.as_of.as_str() {
-            "" => None,
-            text => Some(
-                moment(text, offset)
-                    .ok_or_else(|| Refusal::bad_request(words.with("refused-moment", [("given", text.into())])))?,
-            ),
-        };
-        let is_file = !query.format.is_empty();
+        let (as_of, is_file) = (moment(&query.as_of, offset), !query.format.is_empty());
+        let is_bad_moment = as_of.is_none() && !query.as_of.is_empty();
+        if is_bad_moment {
+            let refusal = Refusal::bad_request(words.with("refused-moment", [("given", query.as_of.as_str().into())]));
+            if is_file {
+                return Err(refusal);
+            }
+            told.refusal = Some(refusal);
+        }
         let lines_max = if is_file { LINES_EXPORTED } else { LINES_SHOWN };
         let wanted = Wanted { wallet: account, as_of, lines_max, with_rights: query.rights };
         let mut read = statement::read(words, &page.root, &query.from, &wanted).await?;
@@ -127,7 +127,9 @@ async fn shown<R>(page: &Page<R, Accounts>, owner: &str, query: &Query, told: To
         if let Some(file) = file("statement", &query.format, &made) {
             return file;
         }
-        sections.push(statement::section(words, &seen, query, &path, (wallet, asset), &read, &made));
+        let section = statement::section(words, &seen, query, &path, (wallet, asset), &read, &made);
+        // The note would give today's balance as that of the mistyped moment.
+        sections.push(if is_bad_moment { section.note("") } else { section });
     }
     if !seen.merges.is_empty() {
         sections.push(merges(words, &seen, &path, may_change));
@@ -163,7 +165,7 @@ fn facts(words: &Words, seen: &Seen, tier: Option<&TierNow>) -> Section {
         (words.say("fact-state"), tables::state_text(words, customer)),
         (words.say("fact-tier"), or(tier, "none")),
         (words.say("fact-brought-by"), or(brought_by, "brought-by-nobody")),
-        (words.say("fact-birthday"), or(customer.birthday.map(|(m, d)| format!("{m:02}-{d:02}")), "none")),
+        (words.say("fact-birthday"), or(customer.birthday.map(birthday_text), "none")),
         (words.say("fact-home"), or(home, "home-none")),
     ];
     if let Some(into) = customer.forward {
@@ -195,10 +197,18 @@ pub(super) async fn change(
     let (sent, person) = (sent.into_inner(), by(&page));
     let operation = operation_of(web::forms::text(&sent, "operation"));
     let ids = operation.map(|operation| operation.line(1)).into_iter().collect();
-    let wanted = sent.clone();
-    match ask(&page, ids, move |root, now| changes::carry(root, number, &wanted, person, now)).await? {
-        Ok(word) => Ok(seen_at(&format!("{}?done={word}", customer_path(number)))),
-        Err(ChangeError::People(PeopleError::Unknown(unknown))) if unknown == number => Err(missing(&page.words)),
-        Err(error) => shown(&page, &owner, &Query::default(), against(&page.words, &error, sent)).await,
-    }
+    let (words, wanted) = (page.words, sent.clone());
+    let changed = ask(&page, ids, move |root, now| {
+        let customer = root.customer(number).ok_or_else(|| missing(&words))?;
+        if let Some(stale) = changes::stale(&words, customer, &wanted) {
+            return Ok(Err(stale));
+        }
+        changes::carry(root, number, &wanted, person, now).map(Ok).map_err(|error| against(&words, &error))
+    });
+    let told = match changed.await.flatten() {
+        Ok(Ok(word)) => return Ok(seen_at(&format!("{}?done={word}", customer_path(number)))),
+        Ok(Err(stale)) => stale,
+        Err(refusal) => Told::refused(refusal, sent),
+    };
+    shown(&page, &owner, &Query::default(), told).await
 }

@@ -12,8 +12,8 @@ use web::sheet::{Section, Sheet, Told, seen_at};
 use web::texts::Words;
 
 use super::{
-    Accounts, Answer, PATH, Query, SCANNED_AT_ONCE, against, ask, customer_path, draw, field, file, given, list, look,
-    told, words_of,
+    Accounts, Answer, PATH, Query, SCANNED_AT_ONCE, against, change, customer_path, draw, field, file, given, list,
+    look, told, words_of,
 };
 use crate::desk::changes::{ChangeError, NewCustomer, open};
 use crate::desk::tables;
@@ -128,11 +128,11 @@ fn wanted(sent: &Filled) -> Result<NewCustomer, ChangeError> {
 
 pub(super) async fn add(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
     let opened = match wanted(&sent) {
-        Ok(wanted) => ask(&page, Vec::new(), move |root, now| open(root, wanted, now)).await?,
-        Err(error) => Err(error),
+        Ok(wanted) => change(&page, Vec::new(), move |root, now| open(root, wanted, now)).await,
+        Err(error) => Err(against(&page.words, &error)),
     };
     match opened {
         Ok(owner) => Ok(seen_at(&format!("{}?done=saved", customer_path(owner)))),
-        Err(error) => shown(&page, &Query::default(), against(&page.words, &error, sent.into_inner())).await,
+        Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,
     }
 }

@@ -14,8 +14,8 @@ use web::rights::{ChangeAccounts, Right, ViewAccounts};
 use web::sheet::{Section, Sheet, Told, seen_at};
 use web::texts::Words;
 
-use super::{Accounts, Answer, Query, SCANNED_AT_ONCE, against, ask, by, draw, field, look, told, typed_amount};
-use crate::desk::gift::{Batch, CARDS_AT_ONCE, GiftError, NAME, block, check_label, issue, random};
+use super::{Accounts, Answer, Query, SCANNED_AT_ONCE, against, by, draw, field, look, told, typed_amount};
+use crate::desk::gift::{Batch, CARDS_AT_ONCE, NAME, block, check_label, issue, random};
 use crate::desk::{english, tables};
 
 pub(super) const PATH: &str = "/accounts/gift";
@@ -58,15 +58,19 @@ fn forms(words: &Words) -> Vec<Form> {
     let field = |name, label, kind| field(words, name, label, kind);
     let block = button("block", words.say("button-block")).asks(words.say("card-block-sure"));
     vec![
-        Form::post(words.say("gift-issue"), PATH, vec![button("issue", words.say("button-issue"))])
-            .note(words.say("gift-issue-note"))
-            .fields(vec![
-                field("label", "field-label", Kind::Text),
-                field("prefix", "field-prefix", Kind::Whole).optional(),
-                field("count", "field-count", Kind::Whole).with("100"),
-                field("value", "field-value", Kind::Amount).with("0.00"),
-                field("valid_days", "field-valid-days", Kind::Whole).optional(),
-            ]),
+        Form::post(
+            words.say("gift-issue"),
+            PATH,
+            vec![button("issue", words.say("button-issue")).asks(words.say("gift-issue-sure"))],
+        )
+        .note(words.say("gift-issue-note"))
+        .fields(vec![
+            field("label", "field-label", Kind::Text),
+            field("prefix", "field-prefix", Kind::Whole).optional(),
+            field("count", "field-count", Kind::Whole).with("100"),
+            field("value", "field-value", Kind::Amount).with("0.00"),
+            field("valid_days", "field-valid-days", Kind::Whole).optional(),
+        ]),
         Form::post(words.say("gift-block"), PATH, vec![block]).fields(vec![field(
             "number",
             "field-number",
@@ -77,40 +81,36 @@ fn forms(words: &Words) -> Vec<Form> {
 
 pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
     let done = match text(&sent, ACTION) {
-        "issue" => issue_all(&page, &sent).await?,
+        "issue" => issue_all(&page, &sent).await,
         "block" => {
             let number = text(&sent, "number").to_owned();
-            ask(&page, Vec::new(), move |root, _| block(root, &number)).await?
+            super::change(&page, Vec::new(), move |root, _| block(root, &number)).await
         }
-        _ => return Err(Refusal::bad_request(page.say("refused-action"))),
+        _ => Err(Refusal::bad_request(page.say("refused-action"))),
     };
     match done {
         Ok(()) => Ok(seen_at(&format!("{PATH}?done=saved"))),
-        Err(error) => shown(&page, against(&page.words, &error, sent.into_inner())).await,
+        Err(refusal) => shown(&page, Told::refused(refusal, sent.into_inner())).await,
     }
 }
 
-async fn issue_all(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<Result<(), GiftError>, Refusal> {
+async fn issue_all(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<(), Refusal> {
     let typed = |name| text(sent, name);
     let value = typed_amount(sent, "value");
-    let batch = match Batch::read(typed("label"), typed("prefix"), typed("count"), &value, typed("valid_days")) {
-        Ok(batch) => batch,
-        Err(error) => return Ok(Err(error)),
-    };
+    let batch = Batch::read(typed("label"), typed("prefix"), typed("count"), &value, typed("valid_days"))
+        .map_err(|error| against(&page.words, &error))?;
     let person = by(page);
     for (index, part) in random(batch.count).chunks(CARDS_AT_ONCE).enumerate() {
         let (batch, part, person) = (batch.clone(), part.to_vec(), person.clone());
-        let issued = ask(page, Vec::new(), move |root, now| {
+        let issued = super::change(page, Vec::new(), move |root, now| {
             if index == 0 {
                 check_label(root, &batch)?;
             }
             issue(root, &batch, &part, &person, now).map(|_| ())
         });
-        if let Err(error) = issued.await? {
-            return Ok(Err(error));
-        }
+        issued.await?;
     }
-    Ok(Ok(()))
+    Ok(())
 }
 
 /// The numbers of a batch as a file.

@@ -12,8 +12,8 @@ use super::{
     Accounts, Answer, Query, ask, customer_path, draw, field, file, given, list, look, told, typed_amount, words_of,
 };
 use crate::desk::tables::{self, Names};
-use crate::desk::words::amount;
-use crate::machine::root::Root;
+use crate::desk::words::{amount, decimal};
+use crate::machine::root::looks::BudgetNow;
 use crate::statement;
 
 pub(super) const HOLDS: &str = "/accounts/holds";
@@ -58,19 +58,15 @@ pub(super) async fn budgets(page: Page<ViewAccounts, Accounts>, query: actix_web
 
 async fn budgets_shown<R>(page: &Page<R, Accounts>, query: &Query, told: Told) -> Answer {
     let words = &page.words;
-    let table = tables::budgets(&words_of(words, &query.format), &look(page, |root, _| root.budgets_now()).await?);
+    let budgets = look(page, |root, _| root.budgets_now()).await?;
+    let table = tables::budgets(&words_of(words, &query.format), &budgets);
     if let Some(file) = file("budgets", &query.format, &table) {
         return file;
     }
     let mut section =
         list(words, "budgets-list", &table, "budgets-none").note(words.say("budgets-note")).files(BUDGETS);
     if page.may(Right::ChangeAccounts) {
-        let set = Form::post(words.say("budget-set"), BUDGETS, vec![button("set", words.say("save"))]);
-        section.forms.push(set.fields(vec![
-            field(words, "campaign", "column-campaign", Kind::Whole),
-            field(words, "asset", "field-programme", Kind::Whole).with("1"),
-            field(words, "budget", "field-budget", Kind::Amount).optional(),
-        ]));
+        section.forms.push(budget_form(words, &budgets));
     }
     let sheet = Sheet { told, tab: BUDGETS, sections: vec![section], ..Sheet::default() };
     draw(page, &words.say("budgets-title"), sheet)
@@ -88,18 +84,32 @@ fn budget_of(words: &Words, sent: &Filled) -> Result<(u32, u32, Option<i64>), St
 }
 
 pub(super) async fn set_budget(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
-    match budget_of(&page.words, &sent) {
-        Ok((asset, campaign, most)) => {
-            let set = move |root: &mut Root, now| {
-                root.mark_time(now);
-                root.set_budget(asset, campaign, most);
-            };
-            ask(&page, Vec::new(), set).await?;
-            Ok(seen_at(&format!("{BUDGETS}?done=saved")))
+    let (words, wanted) = (page.words, sent.clone());
+    let saved = ask(&page, Vec::new(), move |root, now| {
+        let (asset, campaign, most) = budget_of(&words, &wanted).map_err(Refusal::against_rules)?;
+        let stale = budget_form(&words, &root.budgets_now()).stale(&words, &wanted);
+        if stale.is_none() {
+            root.mark_time(now);
+            root.set_budget(asset, campaign, most);
         }
-        Err(sentence) => {
-            let told = Told::refused(Refusal::against_rules(sentence), sent.into_inner());
-            budgets_shown(&page, &Query::default(), told).await
-        }
-    }
+        Ok(stale)
+    });
+    let told = match saved.await.flatten() {
+        Ok(None) => return Ok(seen_at(&format!("{BUDGETS}?done=saved"))),
+        Ok(Some(stale)) => stale,
+        Err(refusal) => Told::refused(refusal, sent.into_inner()),
+    };
+    budgets_shown(&page, &Query::default(), told).await
+}
+
+fn budget_form(words: &Words, budgets: &[BudgetNow]) -> Form {
+    let form = Form::post(words.say("budget-set"), BUDGETS, vec![button("set", words.say("save"))]).fields(vec![
+        field(words, "campaign", "column-campaign", Kind::Whole),
+        field(words, "asset", "field-programme", Kind::Whole).with("1"),
+        field(words, "budget", "field-budget", Kind::Amount).optional(),
+    ]);
+    budgets.iter().fold(form.guarded(), |form, now| {
+        let label = format!("{} {}", words.say("column-campaign"), now.campaign);
+        form.watching(format!("{}.{}", now.asset, now.campaign), label, now.budget.map(decimal).unwrap_or_default())
+    })
 }

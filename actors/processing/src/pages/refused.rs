@@ -2,7 +2,7 @@
 
 use domain::ledger::Code;
 use domain::limits::AMOUNT_MAX;
-use domain::loyalty::gift::PREFIX_DIGITS_MAX;
+use domain::loyalty::gift::{GiftRefusal, PREFIX_DIGITS_MAX};
 use domain::money::Money;
 use web::texts::Words;
 
@@ -91,6 +91,16 @@ impl Reason for DeskError {
             DeskError::SamePerson => words.say("refused-same-person"),
             DeskError::NoRequest => words.say("refused-no-request"),
             DeskError::Reason => at_most(words, "refused-reason", REASON_BYTES_MAX),
+            DeskError::Gift(refusal) => {
+                let limit = words.money(refusal.limit().unwrap_or_default());
+                let key = match refusal {
+                    GiftRefusal::Sold => "refused-gift-sold",
+                    GiftRefusal::Expired => "refused-gift-expired",
+                    GiftRefusal::LoadTooSmall { .. } => "refused-gift-load-min",
+                    GiftRefusal::BalanceTooHigh { .. } => "refused-gift-balance-max",
+                };
+                words.with(key, [("limit", limit.into())])
+            }
             DeskError::NoStore => words.say("refused-no-store"),
             DeskError::Recovering => words.say("refused-recovering"),
             DeskError::NoOperation => words.say("refused-old-page"),

@@ -7,7 +7,7 @@ use web::rights::{ChangeAccounts, Right, ViewAccounts};
 use web::sheet::{Section, Sheet, Told, seen_at};
 use web::texts::Words;
 
-use super::{Accounts, Answer, Query, against, ask, by, draw, file, list, look, told, words_of};
+use super::{Accounts, Answer, Query, by, draw, file, list, look, told, words_of};
 use crate::desk::changes;
 use crate::desk::tables::{self, Names};
 use crate::desk::words::{operation_of, operation_text};
@@ -67,18 +67,23 @@ fn form(words: &Words, request: &Request, is_own: bool) -> Form {
 }
 
 pub(super) async fn judge(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
+    match decide(&page, &sent).await {
+        Ok(()) => Ok(seen_at(&format!("{PATH}?done=saved"))),
+        Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,
+    }
+}
+
+async fn decide(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<(), Refusal> {
     let bad = |key: &str| Refusal::bad_request(page.say(key));
-    let operation = operation_of(text(&sent, "operation")).ok_or_else(|| bad("refused-request-unnamed"))?;
-    let allow = match text(&sent, ACTION) {
+    let operation = operation_of(text(sent, "operation")).ok_or_else(|| bad("refused-request-unnamed"))?;
+    let allow = match text(sent, ACTION) {
         "allow" => true,
         "refuse" => false,
         _ => return Err(bad("refused-action")),
     };
-    let person = by(&page);
-    let judged =
-        ask(&page, vec![operation.line(1)], move |root, now| changes::judge(root, operation, &person, allow, now));
-    match judged.await? {
-        Ok(_) => Ok(seen_at(&format!("{PATH}?done=saved"))),
-        Err(error) => shown(&page, &Query::default(), against(&page.words, &error, sent.into_inner())).await,
-    }
+    let person = by(page);
+    let judged = super::change(page, vec![operation.line(1)], move |root, now| {
+        changes::judge(root, operation, &person, allow, now)
+    });
+    judged.await.map(|_| ())
 }

@@ -7,7 +7,7 @@ use web::rights::{ChangeAccounts, Right, ViewAccounts};
 use web::sheet::{Sheet, Told, seen_at};
 use web::texts::Words;
 
-use super::{Accounts, Answer, Query, against, ask, by, choices, draw, field, file, list, look, told, words_of};
+use super::{Accounts, Answer, Query, by, choices, draw, field, file, list, look, told, words_of};
 use crate::desk::changes::asked;
 use crate::desk::tables::{self, Names};
 use crate::desk::words::{new_operation, operation_of, operation_text};
@@ -46,31 +46,35 @@ fn form(words: &Words, action: &'static str, peers: &[PeerStanding], names: &Nam
     };
     let there = peers.iter().filter(|peer| !peer.retired);
     let which = choices(there.map(|peer| (peer.store.to_string(), names.name(words, peer.store))));
-    Form::post(words.say(title), PATH, vec![button(action, words.say("button-ask")).asks(words.say("sure"))])
+    Form::post(words.say(title), PATH, vec![button(action, words.say("button-ask")).asks(words.say("store-lost-sure"))])
         .hidden("operation", operation_text(new_operation()))
         .note(words.say(note))
         .fields(vec![field(words, "store", "column-store", which), field(words, "reason", "field-reason", Kind::Text)])
 }
 
 pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
+    match request(&page, &sent).await {
+        Ok(()) => Ok(seen_at(&format!("{PATH}?done=asked"))),
+        Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,
+    }
+}
+
+async fn request(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<(), Refusal> {
     let bad = |key: &str| Refusal::bad_request(page.say(key));
-    let operation = operation_of(text(&sent, "operation")).ok_or_else(|| bad("refused-old-page"))?;
-    let store = text(&sent, "store").parse().map_err(|_| bad("refused-choose-store"))?;
-    let reason = text(&sent, "reason").to_owned();
-    let what = match text(&sent, ACTION) {
+    let operation = operation_of(text(sent, "operation")).ok_or_else(|| bad("refused-old-page"))?;
+    let store = text(sent, "store").parse().map_err(|_| bad("refused-choose-store"))?;
+    let reason = text(sent, "reason").to_owned();
+    let what = match text(sent, ACTION) {
         "fence" => AskedFor::Fence { store, reason },
         "write_off" => AskedFor::WriteOff { store, reason },
         _ => return Err(bad("refused-action")),
     };
-    let person = by(&page);
-    let asked = ask(&page, vec![operation.line(1)], move |root, now| {
+    let person = by(page);
+    let asked = super::change(page, vec![operation.line(1)], move |root, now| {
         if !root.peers().iter().any(|peer| peer.store == store) {
             return Err(DeskError::NoStore);
         }
         asked(root, operation, person, what, now)
     });
-    match asked.await? {
-        Ok(_) => Ok(seen_at(&format!("{PATH}?done=asked"))),
-        Err(error) => shown(&page, &Query::default(), against(&page.words, &error, sent.into_inner())).await,
-    }
+    asked.await.map(|_| ())
 }

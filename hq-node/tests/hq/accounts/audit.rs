@@ -7,18 +7,18 @@ use super::office::{Office, Shop};
 
 /// Where a command finds a head office.
 #[derive(Clone)]
-struct At {
+pub(super) struct At {
     data: PathBuf,
     database: Option<String>,
 }
 
 impl At {
-    fn of(office: &Office) -> At {
+    pub(super) fn of(office: &Office) -> At {
         At { data: office.folder.path().to_owned(), database: office.database.clone() }
     }
 }
 
-fn hq(arguments: &[&str], at: Option<&At>) -> Output {
+pub(super) fn hq(arguments: &[&str], at: Option<&At>) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_hq-node"));
     command.arg("accounts").args(arguments);
     if let Some(At { data, database }) = at {

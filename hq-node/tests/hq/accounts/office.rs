@@ -25,7 +25,7 @@ use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use serde_json::Value;
 use web::doors::Machine;
-use web::rights::Role;
+use web::rights::{Role, Stores};
 
 pub(crate) const MONEY: u32 = 643;
 /// Administrators, a web shop, and a read-only user.
@@ -50,7 +50,12 @@ impl Office {
         let folder = tempfile::tempdir().unwrap();
         let mut settings = Settings::in_process(folder.path());
         settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
-        let machine = |(name, role): (&str, Role)| Machine { machine: name.to_owned(), token: token(name), role };
+        let machine = |(name, role): (&str, Role)| Machine {
+            machine: name.to_owned(),
+            token: token(name),
+            role,
+            stores: Stores::default(),
+        };
         settings.machines = PEOPLE.into_iter().map(machine).collect();
         let clock = Clock::by_hand(DateTime::parse_from_rfc3339("2026-11-25T12:00:00+03:00").unwrap());
         let database = settings.database.clone();
@@ -91,6 +96,11 @@ impl Office {
     pub(crate) async fn page(&self, who: &str, path: &str) -> (StatusCode, String) {
         let answer = self.ask(who, Method::GET, path).send().await.unwrap();
         (answer.status(), answer.text().await.unwrap())
+    }
+
+    /// A CSV download, without the byte order mark that it must have.
+    pub(crate) async fn csv(&self, who: &str, path: &str) -> String {
+        self.page(who, path).await.1.strip_prefix('\u{feff}').unwrap().to_owned()
     }
 
     /// Send a form. Returns where it leads, or the sentence of the refusal.

@@ -24,11 +24,11 @@ async fn every_page_answers_and_lists_are_files() {
         ("/accounts", "Anna &#60;b&#62;Karenina"),
         ("/accounts?q=4600000000100", "Found"),
         ("/accounts?q=karen", "4600000000100"),
-        ("/accounts?q=nobody", "Nobody is found."),
-        ("/accounts/requests", "Nothing was asked for yet."),
+        ("/accounts?q=nobody", "No customers found."),
+        ("/accounts/requests", "No requests yet."),
         ("/accounts/stores", "in touch"),
         ("/accounts/holds", "20.00"),
-        ("/accounts/alerts", "There is no alert."),
+        ("/accounts/alerts", "No alerts."),
         ("/accounts/gift", "No cards were issued here yet."),
         ("/accounts/budgets", "No campaign has a budget"),
         (&customer, "stores may still spend 80.00"),
@@ -56,7 +56,7 @@ async fn every_page_answers_and_lists_are_files() {
         store,what,wallet,asset,customers,amount
         S1,may be spent,prepaid,643,1,80.00
     "#]]
-    .assert_eq(&office.page("eve", "/accounts/stores?format=csv").await.1);
+    .assert_eq(&office.csv("eve", "/accounts/stores?format=csv").await);
     for path in ["/accounts/999", "/accounts/x", "/accounts/gift/numbers?q=none"] {
         assert_eq!(office.page("anna", path).await.0.as_u16(), 404, "{path}");
     }
@@ -159,7 +159,7 @@ async fn a_lost_store_is_fenced_and_written_off_by_two() {
         assert_eq!(office.send("anna", "/accounts/stores", &fields).await, "/accounts/stores?done=asked");
         let fields = [("do", "allow"), ("operation", operation.as_str())];
         assert_eq!(office.send("boris", "/accounts/requests", &fields).await, "/accounts/requests?done=saved");
-        office.page("eve", "/accounts/stores?format=csv").await.1
+        office.csv("eve", "/accounts/stores?format=csv").await
     };
     expect![[r#"
         store,what,wallet,asset,customers,amount
@@ -200,7 +200,7 @@ async fn gift_cards_are_issued_in_a_batch() {
     let (status, file) = office.page("anna", "/accounts/gift/numbers?q=Spring&format=csv").await;
     assert_eq!(status.as_u16(), 200);
     let lines: Vec<&str> = file.lines().collect();
-    assert_eq!((lines.len(), lines[0]), (301, "number,balance,last_day,state"));
+    assert_eq!((lines.len(), lines[0]), (301, "\u{feff}number,balance,last_day,state"));
     let number = lines[7].split(',').next().unwrap();
     assert!(domain::loyalty::gift::number_is_well_formed("99", number) && lines[7].ends_with(",25.00,2027-11-25,open"));
     assert_eq!(office.page("eve", "/accounts/gift/numbers?q=Spring&format=csv").await.0.as_u16(), 403);
@@ -255,7 +255,7 @@ async fn a_customer_is_added_and_a_budget_set_on_a_page() {
         campaign,asset,given,budget,left
         7,1,0.00,1000.00,1000.00
     "#]]
-    .assert_eq(&office.page("eve", "/accounts/budgets?format=csv").await.1);
+    .assert_eq(&office.csv("eve", "/accounts/budgets?format=csv").await);
 
     assert_eq!(add(&[("name", "Boris"), ("card", "300"), ("brought_by", "101")]).await, "/accounts/2?done=saved");
     assert!(office.page("eve", "/accounts/2").await.1.contains("customer 1"));
@@ -263,5 +263,60 @@ async fn a_customer_is_added_and_a_budget_set_on_a_page() {
     let brought = async |by: &str| change(&[("do", "brought"), ("brought_by", by)]).await;
     assert_eq!(brought("100").await, "422 Customers cannot refer themselves.");
     assert_eq!(brought("300").await, "/accounts/1?done=saved");
+    office.node.shutdown().await;
+}
+
+fn form_of<'p>(page: &'p str, what: &str) -> &'p str {
+    let mut forms = page.split("<form ").filter_map(|rest| rest.split("</form>").next());
+    forms.find(|form| form.contains(&format!("value=\"{what}\""))).unwrap_or_else(|| panic!("no form does {what}"))
+}
+
+#[actix_web::test]
+async fn an_old_form_does_not_undo_a_colleagues_change() {
+    let office = Office::open().await;
+    office.customer("Anna", "100").await;
+    office.customer("Boris", "200").await;
+    let (customer, budgets) = ("/accounts/1", "/accounts/budgets");
+    for (path, action, fixed, field, [theirs, mine], change) in [
+        (customer, "rename", &[][..], "name", ["Anne", "Anna"], "Anna → Anne"),
+        (customer, "brought", &[], "brought_by", ["200", ""], "→ 2"),
+        (customer, "limit_card", &[("card", "100")], "day_max", ["5", "9"], "→ 5.00"),
+        (customer, "wallet", &[("wallet", "credit"), ("asset", "RUB")], "limit", ["5", "9"], "→ 5.00"),
+        (budgets, "set", &[("campaign", "7"), ("asset", "1")], "budget", ["5", "9"], "→ 5.00"),
+    ] {
+        let page = office.page("anna", path).await.1;
+        let seen = between(form_of(&page, action), "name=\"seen\" value=\"", "\"").unwrap().replace("&#34;", "\"");
+        let save = async |who, value| {
+            office.send(who, path, &[fixed, &[("do", action), ("seen", &seen), (field, value)]].concat()).await
+        };
+        assert_eq!(save("boris", theirs).await, format!("{path}?done=saved"));
+        for _ in 0..2 {
+            let refused = save("anna", mine).await;
+            assert!(refused.starts_with("409") && refused.contains(change), "{action}: {refused}");
+        }
+    }
+    office.node.shutdown().await;
+}
+
+#[actix_web::test]
+async fn final_actions_ask_and_mistakes_keep_the_form() {
+    let office = Office::open().await;
+    office.customer("Anna", "100").await;
+    let page = office.page("anna", "/accounts/1").await.1 + &office.page("anna", "/accounts/gift").await.1;
+    for action in ["transfer", "merge", "replace_card", "block", "issue"] {
+        assert!(form_of(&page, action).contains("class=\"sure\""), "{action}");
+    }
+    assert!(page.contains(">RUB<") && page.contains("prepaid (RUB)") && !page.contains(">643<"));
+    let (status, page) = office.page("anna", "/accounts/1?as_of=yesterday").await;
+    assert!(status == 400 && page.contains("is not a date and time") && page.contains("value=\"yesterday\""));
+
+    office.node.accounts().ask(Vec::new(), |root, _| root.number_of("S1")).await.unwrap();
+    let request = office.ask("anna", reqwest::Method::POST, "/accounts/stores").body("do=fence&reason=flooded");
+    let answer = request.header("content-type", "application/x-www-form-urlencoded").send().await.unwrap();
+    assert_eq!(answer.status(), 400);
+    assert!(form_of(&answer.text().await.unwrap(), "fence").contains("value=\"flooded\""));
+    for what in ["hold", "capture", "void", "topup", "spend", "transfer"] {
+        assert!(office.api(&format!("{what} k1 \u{feff}{{\"amout\":\"1\"}}")).await.contains("unknown field `amout`"));
+    }
     office.node.shutdown().await;
 }

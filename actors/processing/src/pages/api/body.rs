@@ -230,10 +230,11 @@ pub async fn read<T: Body>(mut payload: Payload) -> Result<(T, u128), ApiError> 
     if length > BODY_BYTES_MAX {
         return Err(ApiError::too_long(BODY_BYTES_MAX));
     }
+    let bytes = bytes.strip_prefix(sheets::write::UTF8_MARK).unwrap_or(&bytes);
     if bytes.trim_ascii_start().first() != Some(&b'{') {
         return Err(ApiError::body("a JSON object is expected"));
     }
-    let body: T = serde_json::from_slice(&bytes).map_err(ApiError::body)?;
+    let body: T = serde_json::from_slice(bytes).map_err(ApiError::body)?;
     let same = serde_json::to_vec(&body).map_err(ApiError::body)?;
     Ok((body, hash(&[T::NAME.as_bytes(), &same])))
 }

@@ -126,6 +126,8 @@ impl ApiError {
         let (kind, status) = match refusal.status() {
             status @ StatusCode::SERVICE_UNAVAILABLE => (ApiErrorKind::Busy, status),
             status @ StatusCode::INTERNAL_SERVER_ERROR => (ApiErrorKind::NotReady, status),
+            status @ StatusCode::PAYLOAD_TOO_LARGE => (ApiErrorKind::BodyBad, status),
+            status @ StatusCode::UNPROCESSABLE_ENTITY => (ApiErrorKind::OperationRefused, status),
             _ => (ApiErrorKind::BodyBad, StatusCode::BAD_REQUEST),
         };
         ApiError { kind, status, text: refusal.text().to_owned() }

@@ -1,0 +1,273 @@
+//! Import of customers, cards and gift cards: what each row would change, and the change itself.
+//!
+//! A row finds its customer by any of its numbers. Balances go only to new customers, so importing a file again gives
+//! nothing twice, and a correction still takes two people.
+
+mod columns;
+mod file;
+
+use domain::ids::OperatorNumber;
+use domain::ledger::{LotTerms, NEVER};
+use domain::require;
+use domain::tender::Wallet;
+use domain::validation::Mistake;
+use web::forms::explain;
+use web::report::{Rows, Table};
+use web::texts::Words;
+
+use super::changes::{ChangeError, asked, card};
+use super::gift;
+use super::words::{MONEY_ASSET, amount_text, birthday_text, decimal, masked, new_operation, wallet_of};
+use crate::machine::customer::{CARDS_MAX, Customer, Held};
+use crate::machine::root::{AskedFor, Root};
+use crate::machine::{Now, hash};
+pub use columns::{Field, column_and_field};
+pub use file::{Choices, Entry, FILE_BYTES_MAX, read};
+
+/// Most bad rows, and most changes of new and of known customers, that a report lists.
+const LISTED_MAX: usize = 100;
+/// The batch of imported gift cards.
+const GIFT_LABEL: &str = "import";
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Change {
+    row: u64,
+    number: String,
+    field: Field,
+    old: String,
+    new: String,
+}
+
+/// What an import would do, or did.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Report {
+    /// Why the file as a whole cannot be imported.
+    pub failure: Option<Mistake>,
+    pub source: String,
+    /// `None`: the column is ignored.
+    pub columns: Vec<(String, Option<Field>)>,
+    /// New customers get a wallet of points in each.
+    pub programmes: Vec<u32>,
+    pub new: usize,
+    pub changed: usize,
+    pub unchanged: usize,
+    pub bad_rows: usize,
+    /// Rows whose balances are ignored because the customer exists.
+    pub balances_ignored: usize,
+    /// The sums of opening balances, in minor units.
+    pub points: i64,
+    pub money: i64,
+    bad: Vec<(u64, Mistake)>,
+    additions: Vec<Change>,
+    changes: Vec<Change>,
+    /// Covers the changes that are not listed too, so that equal reports mean equal imports.
+    digest: u128,
+}
+
+/// A mistake with the name of its column.
+pub fn explained(words: &Words, mistake: &Mistake) -> String {
+    let colon = if mistake.field.is_empty() { "" } else { ": " };
+    format!("{}{colon}{}", mistake.field, explain(words, mistake))
+}
+
+impl Report {
+    /// Add what these rows would do.
+    pub fn preview(&mut self, root: &Root, entries: &[Entry]) {
+        for entry in entries {
+            self.plan(root, entry);
+        }
+    }
+
+    /// Import these rows, skipping bad ones. After an error the rows before it stay imported.
+    pub fn apply(
+        &mut self,
+        root: &mut Root,
+        entries: &[Entry],
+        by: &OperatorNumber,
+        now: Now,
+    ) -> Result<(), ChangeError> {
+        root.mark_time(now);
+        for entry in entries {
+            match self.plan(root, entry) {
+                Some(customer) if customer.owner == 0 => open(root, customer, entry, by, now)?,
+                Some(customer) => root.update_customer(customer.owner, |stored| *stored = customer)?,
+                None => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Record a row, and return the customer to save, if any.
+    fn plan(&mut self, root: &Root, entry: &Entry) -> Option<Customer> {
+        let merged = merged(root, entry, &self.programmes);
+        let (old, new) = merged.map_err(|mistake| self.refuse(entry.row, mistake)).ok()?;
+        let number = if entry.is_gift_card { masked(&entry.numbers[0]) } else { entry.numbers[0].clone() };
+        let change = |field, old, new| Change { row: entry.row, number: number.clone(), field, old, new };
+        let pairs = values(old.unwrap_or(&Customer::default())).into_iter().zip(values(&new));
+        let mut changes: Vec<Change> =
+            pairs.filter(|(old, new)| old != new).map(|((field, old), (_, new))| change(field, old, new)).collect();
+        let mut balances = entry.balances.iter().filter(|(_, amount)| *amount > 0);
+        if old.is_some() {
+            self.balances_ignored += usize::from(balances.next().is_some());
+        } else {
+            for &(wallet, amount) in balances {
+                let (field, sum) = match wallet {
+                    Wallet::Points => (Field::Points, &mut self.points),
+                    Wallet::Gift => (Field::GiftBalance, &mut self.money),
+                    _ => (Field::Prepaid, &mut self.money),
+                };
+                *sum += amount;
+                changes.push(change(field, String::new(), decimal(amount)));
+            }
+        }
+        if changes.is_empty() {
+            self.unchanged += 1;
+            return None;
+        }
+        for Change { row, old, new, .. } in &changes {
+            self.digest = hash(&[&self.digest.to_le_bytes(), &row.to_le_bytes(), old.as_bytes(), new.as_bytes()]);
+        }
+        let (count, listed) =
+            if old.is_some() { (&mut self.changed, &mut self.changes) } else { (&mut self.new, &mut self.additions) };
+        *count += 1;
+        listed.extend(changes.into_iter().take(LISTED_MAX - listed.len()));
+        Some(new)
+    }
+
+    fn refuse(&mut self, row: u64, mistake: Mistake) {
+        self.bad_rows += 1;
+        self.bad.insert(self.bad.partition_point(|(listed, _)| *listed < row), (row, mistake));
+        self.bad.truncate(LISTED_MAX);
+    }
+
+    pub fn ignored_columns(&self) -> Vec<&str> {
+        self.columns.iter().filter(|(_, field)| field.is_none()).map(|(name, _)| name.as_str()).collect()
+    }
+
+    /// Labels and values, for the page and the command.
+    pub fn summary(&self, words: &Words) -> Vec<(String, String)> {
+        let unless_zero = |minor: i64| if minor == 0 { String::new() } else { amount_text(words, minor) };
+        let facts = [
+            ("import-source", self.source.clone()),
+            ("import-ignored", self.ignored_columns().join(", ")),
+            ("import-new", self.new.to_string()),
+            ("import-changed", self.changed.to_string()),
+            ("import-unchanged", self.unchanged.to_string()),
+            ("import-bad", self.bad_rows.to_string()),
+            ("import-points", unless_zero(self.points)),
+            ("import-money", unless_zero(self.money)),
+            (
+                "import-balances-ignored",
+                if self.balances_ignored > 0 { self.balances_ignored.to_string() } else { String::new() },
+            ),
+        ];
+        facts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (words.say(key), value)).collect()
+    }
+
+    pub fn bad_table(&self, words: &Words) -> Table {
+        Rows::new(&self.bad)
+            .count("row", |(row, _)| *row)
+            .text("reason", |(_, mistake)| explained(words, mistake))
+            .table()
+    }
+
+    /// Changes of known customers first: they overwrite something.
+    pub fn changes_table(&self, words: &Words) -> Table {
+        let shown = |field, value: &String| if field == Field::Blocked { words.say(value) } else { value.clone() };
+        Rows::new(self.changes.iter().chain(&self.additions))
+            .count("row", |change| change.row)
+            .text("number", |change| change.number.clone())
+            .word("field", |change| change.field.name())
+            .text("old", |change| shown(change.field, &change.old))
+            .text("new", |change| shown(change.field, &change.new))
+            .table()
+    }
+}
+
+fn is_credit(held: &Held) -> bool {
+    held.wallet == Wallet::Credit && held.asset == MONEY_ASSET
+}
+
+/// All that an import can change in a customer.
+fn values(customer: &Customer) -> [(Field, String); 5] {
+    let numbers = customer
+        .cards
+        .iter()
+        .map(|card| if customer.is_gift_card() { masked(&card.number) } else { card.number.clone() });
+    let credit = customer.wallets.iter().find(|held| is_credit(held));
+    [
+        (Field::Name, customer.name.clone()),
+        (Field::Card, numbers.collect::<Vec<_>>().join(", ")),
+        (Field::Birthday, customer.birthday.map(birthday_text).unwrap_or_default()),
+        (Field::Blocked, if customer.blocked { "yes" } else { "no" }.to_owned()),
+        (Field::CreditLimit, credit.map(|held| decimal(held.limit)).unwrap_or_default()),
+    ]
+}
+
+/// The customer of a row as stored, if known, and as the row would leave it.
+fn merged<'r>(root: &'r Root, entry: &Entry, programmes: &[u32]) -> Result<(Option<&'r Customer>, Customer), Mistake> {
+    let mut old: Option<&Customer> = None;
+    let mut cards = Vec::new();
+    for number in &entry.numbers {
+        let Some(known) = root.whose(number) else {
+            cards.push(card(number.clone()));
+            continue;
+        };
+        let fits = old.get_or_insert(known).owner == known.owner && known.is_gift_card() == entry.is_gift_card;
+        require!(fits, "", "refused-number-taken", number = number, customer = known.owner);
+    }
+    let mut new = old.cloned().unwrap_or_else(|| blank(entry, programmes));
+    new.cards.extend(cards);
+    require!(new.cards.len() <= CARDS_MAX, "", "refused-cards", most = CARDS_MAX);
+    new.blocked = entry.blocked.unwrap_or(new.blocked);
+    if !entry.is_gift_card {
+        new.name = entry.name.clone().unwrap_or(new.name);
+        new.birthday = entry.birthday.unwrap_or(new.birthday);
+    }
+    match (entry.credit_limit, new.wallets.iter_mut().find(|held| is_credit(held))) {
+        (Some(limit), Some(held)) => held.limit = limit,
+        (Some(limit @ 1..), None) => new.wallets.push(Held { wallet: Wallet::Credit, asset: MONEY_ASSET, limit }),
+        _ => {}
+    }
+    Ok((old, new))
+}
+
+/// A new customer with the wallets that the row needs.
+fn blank(entry: &Entry, programmes: &[u32]) -> Customer {
+    let held = |wallet, asset| Held { wallet, asset, limit: 0 };
+    if entry.is_gift_card {
+        let name = format!("{}{GIFT_LABEL}", gift::NAME);
+        return Customer { name, wallets: vec![held(Wallet::Gift, MONEY_ASSET)], ..Customer::default() };
+    }
+    let points = programmes.iter().map(|asset| held(Wallet::Points, *asset));
+    let has_prepaid = entry.balances.iter().any(|(wallet, _)| *wallet == Wallet::Prepaid);
+    Customer {
+        wallets: points.chain(has_prepaid.then(|| held(Wallet::Prepaid, MONEY_ASSET))).collect(),
+        ..Customer::default()
+    }
+}
+
+fn open(
+    root: &mut Root,
+    mut customer: Customer,
+    entry: &Entry,
+    by: &OperatorNumber,
+    now: Now,
+) -> Result<(), ChangeError> {
+    // A blocked customer takes no money, so the block comes last.
+    customer.owner = root.open_customer(Customer { blocked: false, ..customer.clone() })?;
+    for &(wallet, amount) in entry.balances.iter().filter(|(_, amount)| *amount > 0) {
+        let account = wallet_of(&customer, wallet, None).ok_or(ChangeError::NoWallet)?;
+        let expires_on = entry.valid_until.filter(|_| entry.is_gift_card).unwrap_or(NEVER);
+        let lot = Some(LotTerms { expires_on, ..LotTerms::NONE });
+        let what = match wallet {
+            Wallet::Points => AskedFor::Give { account, amount, campaign: 0, lot },
+            _ => AskedFor::TopUp { account, amount, tender: 0, lot },
+        };
+        asked(root, new_operation(), by.clone(), what, now)?;
+    }
+    if customer.blocked {
+        root.update_customer(customer.owner, |customer| customer.blocked = true)?;
+    }
+    Ok(())
+}

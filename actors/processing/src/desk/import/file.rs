@@ -1,0 +1,200 @@
+//! Reads a file of customers and checks each row by itself. It blocks, so it never runs in the root's writer.
+
+use std::collections::HashMap;
+use std::path::Path;
+
+use chrono::Datelike;
+use domain::ledger::transfer::Day;
+use domain::limits::AMOUNT_MAX;
+use domain::loyalty::phone;
+use domain::tender::Wallet;
+use domain::validation::{Mistake, check_amount, is_plain};
+use domain::{mistake, require};
+use sheets::{Options, Row, Sheet, cell, excerpt};
+
+use super::Report;
+use super::columns::{self, Field};
+use crate::desk::changes::{NAME_BYTES_MAX, name_of};
+use crate::desk::words::birthday;
+use crate::machine::customer::CARDS_MAX;
+use crate::machine::day_of;
+use crate::machine::wire::NUMBER_BYTES_MAX;
+
+/// Most rows of a file; all are held in memory.
+const ROWS_MAX: usize = 100_000;
+pub const FILE_BYTES_MAX: u64 = 32 << 20;
+
+/// What the user says about a file.
+#[derive(Clone, Debug, Default)]
+pub struct Choices {
+    pub options: Options,
+    /// Names of columns, each with the name of its [`Field`], or with an empty one to ignore it.
+    pub mapping: Vec<(String, String)>,
+    /// The asset of points; `None`: that of the only published programme.
+    pub programme: Option<u32>,
+}
+
+/// A customer or a gift card. `None` leaves a value as it is. Amounts are in minor units.
+#[derive(Clone, Debug, Default)]
+pub struct Entry {
+    pub(super) row: u64,
+    pub(super) numbers: Vec<String>,
+    pub(super) is_gift_card: bool,
+    pub(super) name: Option<String>,
+    pub(super) birthday: Option<Option<(u32, u32)>>,
+    pub(super) blocked: Option<bool>,
+    pub(super) credit_limit: Option<i64>,
+    pub(super) balances: Vec<(Wallet, i64)>,
+    pub(super) valid_until: Option<Day>,
+}
+
+impl Entry {
+    fn read(sheet: &Sheet, fields: &[Option<Field>], row: &Row) -> Result<Entry, Mistake> {
+        row.check_width()?;
+        let mut entry = Entry { row: row.number(), ..Entry::default() };
+        let has_full_name = fields.contains(&Some(Field::Name));
+        for (column, field) in fields.iter().enumerate() {
+            let is_part = matches!(field, Some(Field::FirstName | Field::MiddleName));
+            if let Some(field) = field.filter(|_| !(is_part && has_full_name)) {
+                let set = entry.set(field, row.cell(column), sheet);
+                set.map_err(|mistake| mistake.within(&sheet.header()[column], ""))?;
+            }
+        }
+        require!(!entry.numbers.is_empty(), "", "import-no-number");
+        let fits = entry.balances.iter().all(|(wallet, _)| (*wallet == Wallet::Gift) == entry.is_gift_card);
+        let is_personal = entry.numbers.len() > 1 || entry.credit_limit.is_some_and(|limit| limit > 0);
+        require!(fits && !(entry.is_gift_card && is_personal), "", "import-gift-mixed");
+        Ok(entry)
+    }
+
+    fn set(&mut self, field: Field, text: &str, sheet: &Sheet) -> Result<(), Mistake> {
+        let amount = || {
+            let amount = cell::money(text, sheet.decimals())?;
+            check_amount("", amount, AMOUNT_MAX)
+                .map(|()| amount.minor())
+                .map_err(|_| mistake!("", "import-bad-balance", given = amount, max = AMOUNT_MAX))
+        };
+        match field {
+            Field::Birthday if text.is_empty() => self.birthday = Some(None),
+            Field::CreditLimit if text.is_empty() => self.credit_limit = Some(0),
+            // Nobody is unblocked, and no card or name is lost, by a cell that was left empty.
+            _ if text.is_empty() => {}
+            Field::Name | Field::FirstName | Field::MiddleName | Field::LastName => {
+                let (before, part) = (self.name.take().unwrap_or_default(), cell::text(text)?);
+                // "Name" beside "Surname" may be the first name or the full one.
+                let name = match field {
+                    Field::LastName if before.split(' ').any(|word| word == part) => before,
+                    Field::Name if part.contains(&before) => part.into_owned(),
+                    _ => format!("{before} {part}"),
+                };
+                self.name = Some(name_of(&name).map_err(|_| mistake!("", "refused-name", most = NAME_BYTES_MAX))?);
+            }
+            Field::Card | Field::Phone | Field::GiftCard => {
+                self.is_gift_card |= field == Field::GiftCard;
+                // A comma without a space may be a spreadsheet's: 4,6E+12 or 1,234,567.
+                for number in text.split(['|', ';', '\n']).flat_map(|part| part.split(", ")).map(str::trim) {
+                    self.add_number(field, &cell::code(number)?)?;
+                }
+            }
+            Field::Birthday => {
+                let of_date = || cell::date(text).map(|date| (date.month(), date.day()));
+                self.birthday = Some(Some(birthday(text).map_or_else(of_date, Ok)?));
+            }
+            Field::Blocked => self.blocked = Some(cell::flag(text)?),
+            Field::CreditLimit => self.credit_limit = Some(amount()?),
+            Field::Points => self.balances.push((Wallet::Points, amount()?)),
+            Field::Prepaid => self.balances.push((Wallet::Prepaid, amount()?)),
+            Field::GiftBalance => self.balances.push((Wallet::Gift, amount()?)),
+            Field::ValidUntil => self.valid_until = Some(day_of(cell::date(text)?)),
+        }
+        Ok(())
+    }
+
+    fn add_number(&mut self, field: Field, number: &str) -> Result<(), Mistake> {
+        if matches!(number, "" | "-" | "–" | "—") || self.numbers.iter().any(|known| phone::same(known, number)) {
+            return Ok(());
+        }
+        // Our own lists show only the end of a gift card's number.
+        let is_whole = !number.contains(['…', ',']) && number.contains(|letter: char| letter.is_ascii_digit());
+        let fits = is_whole && number.len() <= NUMBER_BYTES_MAX && is_plain(number, NUMBER_BYTES_MAX);
+        require!(
+            fits && (field != Field::Phone || phone::digits(number).is_some()),
+            "",
+            "import-bad-number",
+            given = excerpt(number)
+        );
+        require!(self.numbers.len() < CARDS_MAX, "", "refused-cards", most = CARDS_MAX);
+        self.numbers.push(number.to_owned());
+        Ok(())
+    }
+}
+
+/// The good rows, with an index of their numbers.
+#[derive(Default)]
+struct Entries {
+    all: Vec<Entry>,
+    by_key: HashMap<String, Vec<usize>>,
+}
+
+/// The same for all spellings of a number.
+fn index_key(number: &str) -> String {
+    phone::spellings(number).into_iter().min_by_key(String::len).unwrap_or_default()
+}
+
+impl Entries {
+    fn holder(&self, number: &str) -> Option<usize> {
+        let mut alike = self.by_key.get(&index_key(number))?.iter().copied();
+        alike.find(|at| self.all[*at].numbers.iter().any(|known| phone::same(known, number)))
+    }
+
+    fn add(&mut self, entry: Entry) -> Result<(), Mistake> {
+        for number in &entry.numbers {
+            if let Some(at) = self.holder(number) {
+                return Err(mistake!("", "import-number-twice", given = number, row = self.all[at].row));
+            }
+        }
+        for number in &entry.numbers {
+            self.by_key.entry(index_key(number)).or_default().push(self.all.len());
+        }
+        self.all.push(entry);
+        Ok(())
+    }
+}
+
+/// The good rows, and a report with the columns and the bad rows. `programmes`: the published assets of points.
+///
+/// If the file as a whole cannot be used, there are no rows and the report has a `failure`.
+pub fn read(path: &Path, choices: &Choices, programmes: &[u32]) -> (Vec<Entry>, Report) {
+    let mut report = Report::default();
+    match entries(path, choices, programmes, &mut report) {
+        Ok(entries) => (entries, report),
+        Err(mistake) => (Vec::new(), Report { failure: Some(mistake), ..report }),
+    }
+}
+
+fn entries(path: &Path, choices: &Choices, programmes: &[u32], report: &mut Report) -> Result<Vec<Entry>, Mistake> {
+    let bytes = path.metadata().map_or(0, |file| file.len());
+    require!(bytes <= FILE_BYTES_MAX, "", "bad-sheet-size", max = FILE_BYTES_MAX >> 20);
+    let mut sheet = Sheet::open(path, &choices.options, &columns::recogniser(&choices.mapping))?;
+    report.source = sheet.source().to_string();
+    let fields = columns::fields(sheet.header(), &choices.mapping);
+    let field_of = |column: usize| fields.as_ref().ok().and_then(|fields| fields[column]);
+    let named = sheet.header().iter().enumerate().filter(|(_, name)| !name.is_empty());
+    report.columns = named.map(|(column, name)| (name.clone(), field_of(column))).collect();
+    let fields = fields?;
+    let has = |field| fields.contains(&Some(field));
+    require!(has(Field::Card) || has(Field::Phone) || has(Field::GiftCard), "", "import-no-number-column");
+    report.programmes = choices.programme.map_or_else(|| programmes.to_vec(), |asset| vec![asset]);
+    require!(!report.programmes.contains(&0), "", "refused-programme");
+    require!(!has(Field::Points) || report.programmes.len() == 1, "", "import-which-programme");
+    let (mut entries, mut row) = (Entries::default(), Row::default());
+    while sheet.next_row(&mut row)? {
+        require!(entries.all.len() + report.bad_rows < ROWS_MAX, "", "import-too-many-rows", max = ROWS_MAX);
+        if !row.is_total()
+            && let Err(mistake) = Entry::read(&sheet, &fields, &row).and_then(|entry| entries.add(entry))
+        {
+            report.refuse(row.number(), mistake);
+        }
+    }
+    Ok(entries.all)
+}

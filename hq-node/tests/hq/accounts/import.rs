@@ -1,0 +1,124 @@
+//! Customers, cards and gift cards from a file: by REST, on the page and by command.
+
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use super::audit::{At, hq};
+use super::office::{Office, between};
+
+const FILE: &str = "Покупатели на 1 мая;;;;;;\r\nФИО;Номер карты;Телефон;Дата рождения;Баллы;Аванс;Email\r\n\
+    Анна  Орлова;=\"00100\";+7 (916) 123-45-67;29.02.1988;1 200;50,50 руб.;a\r\n\
+    =Борис;200;;;5;;b\r\n";
+
+async fn import(office: &Office, query: &str, file: &str) -> (u16, Value) {
+    let request = office.ask("anna", Method::POST, &format!("/api/accounts/import?{query}"));
+    let answer = request.body(file.to_owned()).send().await.unwrap();
+    (answer.status().as_u16(), answer.json().await.unwrap())
+}
+
+fn counts((status, report): &(u16, Value)) -> String {
+    format!("{status}: {} new, {} changed, {} same", report["new"], report["changed"], report["unchanged"])
+}
+
+#[actix_web::test]
+async fn customers_are_previewed_and_get_their_balances_once() {
+    let office = Office::open().await;
+    office.customer("Boris", "200").await;
+    let preview = import(&office, "programme=1&preview=true", FILE).await;
+    assert_eq!(counts(&preview), "200: 1 new, 1 changed, 0 same");
+    assert_eq!(
+        preview.1["changes"][0],
+        json!({"row": 4, "number": "200", "field": "name", "old": "Boris", "new": "=Борис"})
+    );
+    let facts = ["ignored_columns", "points", "money", "balances_ignored"].map(|name| &preview.1[name]);
+    assert_eq!(json!(facts), json!([["Email"], "1200.00", "50.50", 1]));
+    for (query, named) in [
+        ("programme=1&prevue=true", "`prevue`"),
+        ("", "their programme"),
+        ("map=Email=mail", "mail: there is no such field"),
+    ] {
+        let (status, refusal) = import(&office, query, FILE).await;
+        assert!(status == 400 && refusal["text"].as_str().unwrap().contains(named), "{refusal}");
+    }
+    assert!(office.api(&format!("import - {FILE}")).await.starts_with("403"), "a web shop may not import");
+    assert!(office.api("get customers/00100").await.starts_with("404"));
+
+    assert_eq!(counts(&import(&office, "programme=1", FILE).await), "200: 1 new, 1 changed, 0 same");
+    assert_eq!(counts(&import(&office, "programme=1", FILE).await), "200: 0 new, 0 changed, 2 same");
+    assert_eq!(counts(&import(&office, "", "phone,card\n89161234567,101\n").await), "200: 0 new, 1 changed, 0 same");
+    for (number, wallet, balance) in
+        [("101", "points", "1200.00"), ("00100", "prepaid", "50.50"), ("200", "points", "0.00")]
+    {
+        let statement = office.statement(number, &format!("wallet={wallet}")).await;
+        assert!(statement.starts_with(&format!("balance {balance}\n")), "{statement}");
+    }
+    let page = office.page("eve", "/accounts/2").await.1;
+    assert!(page.contains("Анна Орлова") && page.contains("02-29"), "a missing column leaves its field alone");
+
+    let download = office.page("eve", "/accounts?format=csv").await.1;
+    assert!(download.starts_with('\u{feff}') && download.contains(",'=Борис,"), "{download}");
+    assert_eq!(counts(&import(&office, "", &download).await), "200: 0 new, 0 changed, 2 same");
+    office.node.shutdown().await;
+}
+
+#[actix_web::test]
+async fn bad_rows_stop_a_file_of_cards_unless_they_are_skipped() {
+    let office = Office::open().await;
+    office.customer("Anna", "100").await;
+    office.customer("Boris", "200").await;
+    let file = "card;phone;gift card;balance;expires;blocked\n;;990001;25,00;31.12.2027;yes\n4,6E+12;;;;;\n100|200;;;;;\n\
+        ;+79161234567;;;;\n;8 916 123 45 67;;;;\n;;990002;-1;;\n300;;;5;;\n;;;;;no\n";
+    let (status, report) = import(&office, "", file).await;
+    let rows: Vec<_> = report["bad"].as_array().unwrap().iter().map(|bad| &bad["row"]).collect();
+    assert_eq!((status, json!(rows)), (422, json!([3, 4, 6, 7, 8, 9])));
+    assert_eq!(report["bad"][2]["reason"], "8 916 123 45 67 is already in row 5");
+    assert_eq!(counts(&import(&office, "skip_bad=true", file).await), "200: 2 new, 0 changed, 0 same");
+    let batch = office.page("anna", "/accounts/gift/numbers?q=import&format=csv").await.1;
+    assert!(batch.ends_with("\n990001,25.00,2027-12-31,blocked\n"), "{batch}");
+    office.node.shutdown().await;
+}
+
+#[actix_web::test]
+async fn the_page_imports_only_what_it_previewed() {
+    let office = Office::open().await;
+    let path = "/accounts/import";
+    let upload = office.ask("anna", Method::POST, "/accounts/import/file").body("Member,Who\n100,<b>Anna\n200,Boris\n");
+    assert_eq!(upload.send().await.unwrap().status(), 303);
+    let page = async || office.page("anna", path).await.1;
+    let id = async || between(&page().await, "name=\"id\" value=\"", "\"").unwrap().to_owned();
+    assert!(page().await.contains("No column of cards"));
+    let mapping = [("do", "preview"), ("id", &id().await), ("column0", "card"), ("column1", "name")];
+    assert_eq!(office.send("anna", path, &mapping).await, path);
+    assert!(page().await.contains("<dt>New</dt><dd>2</dd>") && page().await.contains("&#60;b&#62;Anna"));
+
+    office.customer("Vera", "200").await;
+    let apply = async |id: &str| office.send("anna", path, &[("do", "apply"), ("id", id)]).await;
+    let outdated = id().await;
+    assert!(apply(&outdated).await.starts_with("409 Customers have changed"));
+    assert!(apply(&outdated).await.starts_with("409 That preview"));
+    assert!(office.api("get customers/100").await.starts_with("404"));
+    assert_eq!(apply(&id().await).await, path);
+    assert!(office.api("get customers/200").await.contains("Boris"));
+    office.node.shutdown().await;
+}
+
+#[actix_web::test]
+async fn the_command_previews_beside_a_head_office_and_imports_into_a_stopped_one() {
+    let office = Office::open().await;
+    office.customer("Boris", "200").await;
+    let (at, file) = (At::of(&office), office.folder.path().join("customers.csv"));
+    std::fs::write(&file, FILE).unwrap();
+    let said = |arguments: &[&str]| {
+        let output = hq(arguments, Some(&at));
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+    let import = ["import", file.to_str().unwrap(), "--programme", "1", "--preview"];
+    assert!(said(&import).contains("row 4, 200, name: \"Boris\" -> \"=Борис\""));
+    office.node.shutdown().await;
+    assert!(said(&import[..4]).contains("New: 1\nChanged: 1\n"));
+    assert!(said(&["statement", "00100", "--wallet", "prepaid"]).ends_with("balance 50.50\n"));
+    let listed = said(&["customer", "list", "--format", "csv"]);
+    assert!(listed.starts_with("customer,") && listed.contains("1,=Борис,"), "standard output is for programs");
+    said(&["verify"]);
+}
