@@ -55,17 +55,17 @@ const MENU: [MenuItem; 5] = [
 
 fn routes() -> Vec<Guarded> {
     vec![
-        get(overview::PATH, Some(ViewOverview), |route| route.to(overview::page)),
-        get(overview::LIVE, Some(ViewOverview), |route| route.to(overview::live)),
-        get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)),
-        get("/sales/export", Some(ViewSales), |route| route.to(sales::export)),
-        get(reports::PATH, Some(ViewSales), |route| route.to(reports::first)),
-        get("/reports/{name}", Some(ViewSales), |route| route.to(reports::page)),
-        get("/reports/{name}/export", Some(ViewSales), |route| route.to(reports::export)),
-        get("/api/v1/reports/{name}", Some(ViewSales), |route| route.to(reports::export)),
-        get(stores::PATH, Some(ViewStores), |route| route.to(stores::page)),
+        get(overview::PATH, Some(ViewOverview), |route| route.to(overview::page)).for_stores(),
+        get(overview::LIVE, Some(ViewOverview), |route| route.to(overview::live)).for_stores(),
+        get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)).for_stores(),
+        get("/sales/export", Some(ViewSales), |route| route.to(sales::export)).for_stores(),
+        get(reports::PATH, Some(ViewSales), |route| route.to(reports::first)).for_stores(),
+        get("/reports/{name}", Some(ViewSales), |route| route.to(reports::page)).for_stores(),
+        get("/reports/{name}/export", Some(ViewSales), |route| route.to(reports::export)).for_stores(),
+        get("/api/v1/reports/{name}", Some(ViewSales), |route| route.to(reports::export)).for_stores(),
+        get(stores::PATH, Some(ViewStores), |route| route.to(stores::page)).for_stores(),
         post("/stores/compare", Some(OperateNode), |route| route.to(stores::compare)),
-        get(stores::LIVE, Some(ViewStores), |route| route.to(stores::live)),
-        get(incidents::PATH, Some(ViewStores), |route| route.to(incidents::page)),
+        get(stores::LIVE, Some(ViewStores), |route| route.to(stores::live)).for_stores(),
+        get(incidents::PATH, Some(ViewStores), |route| route.to(incidents::page)).for_stores(),
     ]
 }

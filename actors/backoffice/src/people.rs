@@ -20,12 +20,12 @@ pub async fn find(database: &impl ConnectionTrait, name: &str) -> Result<Option<
     user_account::Entity::find_by_id(name).one(database).await
 }
 
-/// Add or update an account. Its sessions end, so a new password or role takes effect at once.
+/// Add or update an account. Its sessions end, so the change takes effect at once.
 pub async fn put(database: &impl ConnectionTrait, account: Account) -> Result<(), DbErr> {
     use user_account::Column;
     session::Entity::delete_many().filter(session::Column::UserName.eq(&account.name)).exec(database).await?;
     let replace = OnConflict::column(Column::Name)
-        .update_columns([Column::Role, Column::PasswordHash, Column::Enabled])
+        .update_columns([Column::Role, Column::PasswordHash, Column::Enabled, Column::Stores])
         .to_owned();
     user_account::Entity::insert(account.into_active_model())
         .on_conflict(replace)

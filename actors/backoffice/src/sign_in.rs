@@ -6,7 +6,7 @@ use migrations::database::Database;
 use sea_orm::DbErr;
 use web::doors::{People, Person, Visitor};
 use web::password::{self, PasswordError};
-use web::rights::Role;
+use web::rights::{Role, Stores};
 use web::texts::Language;
 
 use crate::people::{self, Account};
@@ -27,7 +27,7 @@ impl PeopleTable {
 }
 
 fn person(account: Account) -> Option<Person> {
-    let Account { name, role, password_hash, enabled } = account;
+    let Account { name, role, password_hash, enabled, .. } = account;
     match role.parse() {
         Ok(role) => Some(Person { name, role, password_hash, enabled }),
         Err(error) => {
@@ -35,6 +35,11 @@ fn person(account: Account) -> Option<Person> {
             None
         }
     }
+}
+
+/// The stores to which an account is bound. A damaged list is an error, never the whole chain.
+pub fn stores_of(account: &Account) -> serde_json::Result<Stores> {
+    account.stores.as_deref().map_or_else(|| Ok(Stores::default()), serde_json::from_str)
 }
 
 fn told(error: DbErr) -> String {
@@ -63,9 +68,12 @@ impl People for PeopleTable {
     fn of_session(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Visitor>, String>> {
         async move {
             let account = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(told)?;
-            Ok(account.and_then(person).map(|person| Visitor {
+            let Some(account) = account else { return Ok(None) };
+            let stores = stores_of(&account).map_err(|error| error.to_string())?;
+            Ok(person(account).map(|person| Visitor {
                 name: person.name,
                 role: person.role,
+                stores,
                 language: Language::default(),
             }))
         }
@@ -91,8 +99,19 @@ pub enum PutError {
     First(#[source] Box<PutError>),
 }
 
-/// Add a person or change one.
+/// Add or change a person whose rights hold in the whole chain.
 pub async fn put(database: &Database, name: &str, role: Role, password: &str) -> Result<(), PutError> {
+    put_for(database, name, role, &Stores::default(), password).await
+}
+
+/// Add or change a person whose rights hold in `stores`.
+pub async fn put_for(
+    database: &Database,
+    name: &str,
+    role: Role,
+    stores: &Stores,
+    password: &str,
+) -> Result<(), PutError> {
     let name = name.trim();
     if name.is_empty() {
         return Err(PutError::Nameless);
@@ -102,6 +121,7 @@ pub async fn put(database: &Database, name: &str, role: Role, password: &str) ->
         role: role.as_str().to_owned(),
         password_hash: password::hash(password)?,
         enabled: true,
+        stores: stores.only().map(|codes| serde_json::Value::from(codes).to_string()),
     };
     let transaction = database.begin().await?;
     people::put(&transaction, account).await?;

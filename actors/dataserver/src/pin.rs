@@ -1,8 +1,27 @@
-//! PINs and cards are hashed at the head office and verified at the tills. They are never stored in clear.
+//! What operators sign on with. PINs and cards are hashed at the head office, verified at the tills, and never stored
+//! in clear.
 
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
+use domain::require;
+use domain::validation::{Mistake, check_count};
 use sha2::{Digest, Sha256};
+
+use crate::requests::NewOperator;
+
+const PIN_DIGITS_MIN: usize = 4;
+/// Somebody who works in more stores than this works in all of them.
+const STORES_MAX: usize = 1_000;
+
+/// Checks an operator entered on a page, by REST, by command or in a file. A number that `is_stored` is accepted as it
+/// is, so that its holder can still be edited. The publisher does not check this: till scripts may use any PIN.
+pub fn check(operator: &NewOperator, is_stored: bool) -> Result<(), Mistake> {
+    let is_word = |part: &str| !part.is_empty() && part.chars().all(char::is_alphanumeric);
+    require!(is_stored || operator.number.0.split(['-', '_', '.']).all(is_word), "number", "bad-operator-number");
+    let is_pin = |pin: &str| pin.len() >= PIN_DIGITS_MIN && pin.bytes().all(|byte| byte.is_ascii_digit());
+    require!(operator.pin.as_deref().is_none_or(is_pin), "PIN", "bad-pin", min = PIN_DIGITS_MIN);
+    check_count("stores", operator.stores.as_ref().map_or(0, Vec::len), STORES_MAX)
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the PIN cannot be hashed: {0}")]

@@ -17,7 +17,7 @@ use sha2::{Digest, Sha256};
 
 use crate::password;
 use crate::refusal::Refusal;
-use crate::rights::{Right, Role};
+use crate::rights::{Right, Role, Stores};
 use crate::texts::Language;
 use crate::throttle::Throttle;
 
@@ -32,13 +32,21 @@ const NAME_CHARS_MAX: usize = 100;
 pub struct Visitor {
     pub name: String,
     pub role: Role,
+    pub stores: Stores,
     /// Chosen, or asked for by the browser.
     pub language: Language,
 }
 
 impl Visitor {
+    /// Whatever their role, a visitor who is bound to stores has at most a store administrator's rights: the other
+    /// rights act on the whole chain.
     pub fn may(&self, right: Right) -> bool {
-        self.role.may(right)
+        self.role.may(right) && (self.stores.is_all() || Role::StoreAdmin.may(right))
+    }
+
+    /// Refuses with 403 if `store` is not one of the visitor's.
+    pub fn require_store(&self, store: &str) -> Result<(), Refusal> {
+        if self.stores.has(store) { Ok(()) } else { Err(Refusal::other_stores(self)) }
     }
 }
 
@@ -59,6 +67,8 @@ pub struct Machine {
     #[debug(skip)]
     pub token: String,
     pub role: Role,
+    #[serde(default)]
+    pub stores: Stores,
 }
 
 /// Where people and sessions are kept. The error is a sentence.
@@ -80,12 +90,18 @@ pub trait People: Send + Sync + 'static {
 pub struct ApiToken {
     name: String,
     role: Role,
+    stores: Stores,
     hash: [u8; 32],
 }
 
 impl ApiToken {
     pub fn new(name: &str, token: &str, role: Role) -> ApiToken {
-        ApiToken { name: name.to_owned(), role, hash: hash_of(token) }
+        ApiToken { name: name.to_owned(), role, stores: Stores::default(), hash: hash_of(token) }
+    }
+
+    #[must_use]
+    pub fn bound_to(self, stores: Stores) -> ApiToken {
+        ApiToken { stores, ..self }
     }
 }
 
@@ -157,6 +173,7 @@ impl Doors {
             return Ok(found.map(|known| Visitor {
                 name: known.name.clone(),
                 role: known.role,
+                stores: known.stores.clone(),
                 language: Language::En,
             }));
         }

@@ -2,13 +2,19 @@
 //!
 //! A form's state is the name-value pairs that the browser sends, so a refused form is redrawn as it was filled in.
 
+mod form;
+pub mod stale;
+
 use askama::Template;
-use domain::money::Money;
+use domain::limits::AMOUNT_MAX;
+use domain::money::{Money, Price};
 use domain::validation::Mistake;
 use serde_json::{Map, Value};
 
 use crate::refusal::Refusal;
-use crate::texts::Words;
+use crate::texts::{Language, Words};
+
+pub use form::{Button, Form, button};
 
 /// Blank rows below the filled ones. Saving adds more.
 const EMPTY_ROWS: usize = 8;
@@ -27,6 +33,10 @@ pub enum Kind {
     Whole,
     /// Money, with a decimal point or comma.
     Amount,
+    /// An amount, or the words "No limit", which stand for the largest amount.
+    Limit,
+    /// Like an amount, with up to three decimals.
+    Price,
     /// One per line.
     Amounts,
     /// A percentage; in JSON, hundredths of a per cent.
@@ -175,6 +185,11 @@ fn amount(text: &str) -> Result<Money, Unusable<'_>> {
     text.replace(',', ".").parse::<Money>().map_err(|_| ("form-not-amount", text))
 }
 
+fn is_no_limit(text: &str) -> bool {
+    let says_so = |language| Words::of_kit(language).say("no-limit").to_lowercase() == text.to_lowercase();
+    amount(text) == Ok(AMOUNT_MAX) || Language::ALL.into_iter().any(says_so)
+}
+
 fn value<'a>(field: &Field, filled: &'a Filled) -> Result<Value, Unusable<'a>> {
     let given = text(filled, &field.name);
     let many = matches!(field.kind, Kind::Flag | Kind::Amounts | Kind::Texts | Kind::Words(_) | Kind::Rows(_));
@@ -184,7 +199,11 @@ fn value<'a>(field: &Field, filled: &'a Filled) -> Result<Value, Unusable<'a>> {
     Ok(match &field.kind {
         Kind::Flag => Value::Bool(is_checked(given)),
         Kind::Whole => given.parse::<u32>().map_err(|_| ("form-not-whole", given))?.into(),
-        Kind::Amount => amount(given)?.to_string().into(),
+        Kind::Limit if is_no_limit(given) => AMOUNT_MAX.to_string().into(),
+        Kind::Amount | Kind::Limit => amount(given)?.to_string().into(),
+        Kind::Price => {
+            given.replace(',', ".").parse::<Price>().map_err(|_| ("form-not-amount", given))?.to_string().into()
+        }
         Kind::Amounts => {
             let amounts = lines(given).map(|line| Ok(amount(line)?.to_string().into()));
             Value::Array(amounts.collect::<Result<_, Unusable<'_>>>()?)
@@ -234,9 +253,7 @@ pub fn fill(fields: &[Field], object: &Value) -> Filled {
                     }
                 }
             }
-            Kind::Whole | Kind::Amount | Kind::Text | Kind::Search | Kind::Moment | Kind::Area | Kind::Choice(_) => {
-                put(plain(value));
-            }
+            _ => put(plain(value)),
         }
     }
     filled
@@ -272,6 +289,7 @@ struct Fields<'a> {
     id: &'a str,
     fields: Vec<Drawn<'a>>,
     is_grouped: bool,
+    seen: &'a str,
 }
 
 impl Fields<'_> {
@@ -293,12 +311,13 @@ fn drawn(words: &Words, id: &str, fields: &[Field], filled: &Filled) -> askama::
     let value = |field: &'_ Field| -> String {
         let typed = filled.iter().find(|(known, _)| *known == field.name).map(|(_, text)| text.trim().to_owned());
         // A field that is missing from a submitted form was left empty.
-        typed.unwrap_or_else(|| if filled.is_empty() { field.value.clone() } else { String::new() })
+        let value = typed.unwrap_or_else(|| if filled.is_empty() { field.value.clone() } else { String::new() });
+        if matches!(field.kind, Kind::Limit) && is_no_limit(&value) { words.say("no-limit") } else { value }
     };
     let values: Vec<String> = fields.iter().map(value).collect();
     let drawn = fields.iter().zip(&values).map(|(field, value)| draw_field(field, value, filled)).collect();
     let is_grouped = fields.first().is_some_and(|field| field.heading.is_some());
-    Fields { words, id, fields: drawn, is_grouped }.render()
+    Fields { words, id, fields: drawn, is_grouped, seen: text(filled, stale::SEEN) }.render()
 }
 
 fn draw_field<'a>(field: &'a Field, value: &'a str, filled: &Filled) -> Drawn<'a> {
@@ -307,7 +326,8 @@ fn draw_field<'a>(field: &'a Field, value: &'a str, filled: &Filled) -> Drawn<'a
     match &field.kind {
         Kind::Flag => drawn.control = "flag",
         Kind::Whole => drawn.control = "whole",
-        Kind::Amount | Kind::Percent => drawn.control = "decimal",
+        Kind::Amount | Kind::Price | Kind::Percent => drawn.control = "decimal",
+        Kind::Limit => drawn.control = "limit",
         Kind::Text => (),
         Kind::Search => drawn.control = "search",
         Kind::Moment => drawn.control = "moment",
@@ -330,85 +350,4 @@ fn draw_field<'a>(field: &'a Field, value: &'a str, filled: &Filled) -> Drawn<'a
         }
     }
     drawn
-}
-
-/// A submit button.
-#[derive(Clone, Debug)]
-pub struct Button {
-    /// Sent as [`ACTION`], unless empty.
-    pub value: &'static str,
-    pub label: String,
-    /// The confirmation question, for an action that cannot be undone.
-    question: Option<String>,
-}
-
-pub fn button(value: &'static str, label: impl Into<String>) -> Button {
-    Button { value, label: label.into(), question: None }
-}
-
-impl Button {
-    #[must_use]
-    pub fn asks(self, question: impl Into<String>) -> Button {
-        Button { question: Some(question.into()), ..self }
-    }
-}
-
-/// A form, shown inline or collapsed under its title.
-#[derive(Clone, Debug)]
-pub struct Form {
-    /// If empty, the form is not collapsed.
-    pub title: String,
-    pub note: String,
-    method: &'static str,
-    action: String,
-    hidden: Vec<(&'static str, String)>,
-    fields: Vec<Field>,
-    buttons: Vec<Button>,
-}
-
-#[derive(Template)]
-#[template(path = "form.html")]
-struct FormPage<'a> {
-    form: &'a Form,
-    fields: String,
-    /// It was sent and refused.
-    is_open: bool,
-}
-
-impl Form {
-    /// A form that changes something.
-    pub fn post(title: impl Into<String>, action: impl Into<String>, buttons: Vec<Button>) -> Form {
-        let (title, action, note) = (title.into(), action.into(), String::new());
-        Form { title, note, method: "post", action, hidden: Vec::new(), fields: Vec::new(), buttons }
-    }
-
-    /// A filter or search form.
-    pub fn get(action: impl Into<String>, fields: Vec<Field>, label: impl Into<String>) -> Form {
-        Form { method: "get", fields, ..Form::post("", action, vec![button("", label)]) }
-    }
-
-    #[must_use]
-    pub fn fields(self, fields: Vec<Field>) -> Form {
-        Form { fields, ..self }
-    }
-
-    #[must_use]
-    pub fn hidden(mut self, name: &'static str, value: impl Into<String>) -> Form {
-        self.hidden.push((name, value.into()));
-        self
-    }
-
-    #[must_use]
-    pub fn note(self, note: impl Into<String>) -> Form {
-        Form { note: note.into(), ..self }
-    }
-
-    /// Render the form. If it is the one that was submitted, it keeps what was typed.
-    pub(crate) fn draw(&self, words: &Words, sent: &Filled) -> askama::Result<String> {
-        let pressed = text(sent, ACTION);
-        let is_open = !pressed.is_empty() && self.buttons.iter().any(|button| button.value == pressed);
-        let (id, nothing) = (self.buttons.first().map_or("", |button| button.value), Filled::new());
-        let fields = drawn(words, id, &self.fields, if is_open { sent } else { &nothing })?;
-        FormPage { form: self, fields, is_open }.render()
-    }
 }

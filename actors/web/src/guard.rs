@@ -15,18 +15,19 @@ pub(crate) async fn visitor(request: &HttpRequest, right: Right) -> Result<Visit
     let seen = request.extensions().get::<Visitor>().cloned();
     match seen {
         Some(visitor) if visitor.may(right) => Ok(visitor),
-        _ => admitted(request, right).await,
+        _ => admitted(request, right, false).await,
     }
 }
 
-async fn admitted(request: &HttpRequest, right: Right) -> Result<Visitor, Refusal> {
+async fn admitted(request: &HttpRequest, right: Right, is_for_stores: bool) -> Result<Visitor, Refusal> {
     let told = |refusal: Refusal| refusal.for_request(request);
     let Some(doors) = request.app_data::<web::Data<Doors>>() else {
         return Err(told(Refusal::failed("this server has no doors")));
     };
     match doors.visitor(request).await.map_err(told)? {
         None => Err(told(Refusal::sign_in_needed(request))),
-        Some(visitor) if visitor.may(right) => Ok(visitor),
+        Some(visitor) if visitor.may(right) && (is_for_stores || visitor.stores.is_all()) => Ok(visitor),
+        Some(visitor) if visitor.role.may(right) => Err(told(Refusal::other_stores(&visitor))),
         Some(visitor) => {
             tracing::warn!(name = %visitor.name, right = %right, path = request.path(), "right missing");
             Err(told(Refusal::right_missing(&visitor, right)))
@@ -37,10 +38,11 @@ async fn admitted(request: &HttpRequest, right: Right) -> Result<Visitor, Refusa
 /// For a route: a visitor without the right is turned away before the body is read.
 pub async fn needs<Body: MessageBody>(
     right: Right,
+    is_for_stores: bool,
     request: ServiceRequest,
     next: Next<Body>,
 ) -> Result<ServiceResponse<EitherBody<Body>>, Error> {
-    match admitted(request.request(), right).await {
+    match admitted(request.request(), right, is_for_stores).await {
         Ok(visitor) => {
             request.extensions_mut().insert(visitor);
             Ok(next.call(request).await?.map_into_left_body())

@@ -1,7 +1,8 @@
 //! The frame of every page: head, menu by rights, the page itself, and who is signed in.
 
-use actix_web::HttpResponse;
+use actix_web::http::Uri;
 use actix_web::http::header::{self, ContentType};
+use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 
 use crate::assets;
@@ -80,6 +81,12 @@ pub fn next_address(next: &str) -> &str {
         && !next.starts_with("/\\")
         && !next.chars().any(char::is_control);
     if is_local { next } else { "/" }
+}
+
+/// The address within this server from which the request was made; else the first page.
+pub(crate) fn previous_address(request: &HttpRequest) -> String {
+    let from = request.headers().get(header::REFERER).and_then(|from| from.to_str().ok()?.parse::<Uri>().ok());
+    from.as_ref().and_then(Uri::path_and_query).map_or("/", |path| next_address(path.as_str())).to_owned()
 }
 
 fn html(page: String) -> HttpResponse {

@@ -101,16 +101,20 @@ where
         stream::unfold((state, draw, seat, Shown::default()), move |(mut state, draw, seat, mut shown)| async move {
             let quiet_until = (Instant::now() + KEEP_ALIVE).min(ends);
             loop {
-                match tokio::time::timeout_at(quiet_until, state.changed()).await {
-                    Ok(changed) => changed.ok()?,
+                let is_quiet = match tokio::time::timeout_at(quiet_until, state.changed()).await {
+                    Ok(changed) => changed.map(|()| false).ok()?,
                     Err(_) if quiet_until == ends => return None,
-                    Err(_) => return Some((Bytes::from_static(b": still here\n\n"), (state, draw, seat, shown))),
-                }
+                    // Draw an unchanged state too: ages grow, and a state that nobody refreshes becomes unknown.
+                    Err(_) => true,
+                };
                 tokio::time::sleep_until((Instant::now() + GATHER).min(ends)).await;
                 let parts = draw(&state.borrow_and_update());
                 let events: String = parts.iter().filter_map(|part| shown.event(part)).collect();
                 if !events.is_empty() {
                     return Some((events.into(), (state, draw, seat, shown)));
+                }
+                if is_quiet {
+                    return Some((Bytes::from_static(b": still here\n\n"), (state, draw, seat, shown)));
                 }
             }
         });

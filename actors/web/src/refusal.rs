@@ -7,13 +7,16 @@ use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::http::StatusCode;
 use actix_web::http::header::{self, ContentType};
 use actix_web::middleware::Next;
-use actix_web::{Error, HttpRequest, HttpResponse, HttpResponseBuilder, ResponseError};
+use actix_web::web::Data;
+use actix_web::{Error, HttpMessage, HttpRequest, HttpResponse, HttpResponseBuilder, ResponseError};
 use askama::Template;
 use serde_json::json;
 
 use crate::address::path_escaped;
-use crate::doors::Visitor;
+use crate::doors::{Doors, Visitor};
+use crate::layout;
 use crate::rights::Right;
+use crate::site::Site;
 use crate::texts::{Language, Words};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -77,6 +80,12 @@ impl Refusal {
         Refusal::of_kit(StatusCode::FORBIDDEN, "OS-1005", Vec::new())
     }
 
+    /// The request concerns the whole chain, or a store to which the visitor is not bound.
+    pub fn other_stores(visitor: &Visitor) -> Refusal {
+        let args = vec![("name", visitor.name.clone()), ("stores", visitor.stores.to_string())];
+        Refusal::of_kit(StatusCode::FORBIDDEN, "OS-1006", args)
+    }
+
     /// The request is malformed; `text` says why.
     pub fn bad_request(text: impl Into<String>) -> Refusal {
         Refusal::new(StatusCode::BAD_REQUEST, "OS-1101", text)
@@ -97,6 +106,11 @@ impl Refusal {
 
     pub fn too_large(text: impl Into<String>) -> Refusal {
         Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, "OS-1104", text)
+    }
+
+    /// Nothing was changed, because the visitor must first check what `text` says.
+    pub fn conflict(text: impl Into<String>) -> Refusal {
+        Refusal::new(StatusCode::CONFLICT, "OS-1105", text)
     }
 
     /// An internal error. The cause is logged, not shown to the visitor.
@@ -156,7 +170,32 @@ struct Page<'a> {
     text: String,
 }
 
-/// Middleware that renders refusal pages in the visitor's language.
+#[derive(Template)]
+#[template(path = "refusal_in_frame.html")]
+struct InFrame<'a> {
+    page: Page<'a>,
+    back: String,
+}
+
+/// The refusal under the menu, with a link back; `None` unless the visitor has signed in.
+async fn in_frame(request: &HttpRequest, refusal: &Refusal) -> Option<HttpResponse> {
+    let site = request.app_data::<Data<Site>>()?;
+    let admitted = request.extensions().get::<Visitor>().cloned();
+    let visitor = match admitted {
+        Some(visitor) => visitor,
+        // Looking up the session is what failed: do not wait for the database twice.
+        None if refusal.status.is_server_error() => return None,
+        None => request.app_data::<Data<Doors>>()?.visitor(request).await.ok()??,
+    };
+    let (visitor, words) = (Visitor { language: refusal.language, ..visitor }, Words::of_kit(refusal.language));
+    let page = Page { words, code: refusal.code, text: refusal.said(&words) };
+    let body = InFrame { page, back: layout::previous_address(request) };
+    let mut answer = layout::page(&site.frame(&words.say("did-not-work"), "", &visitor), &body).ok()?;
+    *answer.status_mut() = refusal.status;
+    Some(answer)
+}
+
+/// Middleware that renders refusal pages in the visitor's language and with their menu.
 pub async fn in_language(
     request: ServiceRequest,
     next: Next<impl MessageBody + 'static>,
@@ -165,8 +204,12 @@ pub async fn in_language(
     let language = Language::of(request.request());
     let answer = next.call(request).await?;
     let refusal = answer.response().error().and_then(|error| error.as_error::<Refusal>());
-    match refusal.filter(|refusal| refusal.form == Form::Page && language != Language::En).cloned() {
-        Some(refusal) => Ok(answer.into_response(Refusal { language, ..refusal }.error_response())),
+    match refusal.filter(|refusal| refusal.form == Form::Page).cloned() {
+        Some(refusal) => {
+            let refusal = Refusal { language, ..refusal };
+            let page = in_frame(answer.request(), &refusal).await;
+            Ok(answer.into_response(page.unwrap_or_else(|| refusal.error_response())))
+        }
         None => Ok(answer.map_into_boxed_body()),
     }
 }

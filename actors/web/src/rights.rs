@@ -1,8 +1,9 @@
-//! Roles, and what each may do. One table; everything that is not in it is denied.
+//! Roles, what each may do, and in which stores. One table; everything that is not in it is denied.
 
 use std::fmt;
 use std::str::FromStr;
 
+use domain::ids::StoreId;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -64,6 +65,37 @@ impl FromStr for Role {
     type Err = NotRole;
     fn from_str(text: &str) -> Result<Role, NotRole> {
         Role::ALL.into_iter().find(|role| role.as_str() == text).ok_or_else(|| NotRole { text: text.to_owned() })
+    }
+}
+
+/// The stores in which a visitor's rights hold. An empty list, the default, is the whole chain.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(transparent)]
+pub struct Stores(pub Vec<StoreId>);
+
+impl Stores {
+    pub fn is_all(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn has(&self, code: &str) -> bool {
+        self.is_all() || self.0.iter().any(|store| store.as_str() == code)
+    }
+
+    /// The codes to filter by; `None` for the whole chain.
+    pub fn only(&self) -> Option<Vec<&str>> {
+        (!self.is_all()).then(|| self.0.iter().map(StoreId::as_str).collect())
+    }
+
+    /// Whether all of `others` are among these. An empty `others` is the whole chain too.
+    pub fn cover(&self, others: &[StoreId]) -> bool {
+        self.is_all() || (!others.is_empty() && others.iter().all(|store| self.0.contains(store)))
+    }
+}
+
+impl fmt::Display for Stores {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(&self.only().map_or_else(|| "all stores".to_owned(), |codes| codes.join(", ")))
     }
 }
 

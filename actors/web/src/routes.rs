@@ -14,16 +14,27 @@ pub struct Guarded {
     pub method: &'static str,
     pub path: &'static str,
     pub right: Option<Right>,
+    pub is_for_stores: bool,
     route: Route,
 }
 
 impl Guarded {
     fn new(method: &'static str, path: &'static str, right: Option<Right>, route: Route) -> Guarded {
-        let route = match right {
-            Some(right) => route.wrap(from_fn(move |request, next| guard::needs(right, request, next))),
+        Guarded { method, path, right, is_for_stores: false, route }
+    }
+
+    /// Open the route to visitors who are bound to stores. Its handler must keep to `Visitor::stores` (WB-5).
+    #[must_use]
+    pub fn for_stores(self) -> Guarded {
+        Guarded { is_for_stores: true, ..self }
+    }
+
+    fn into_route(self) -> Route {
+        let Guarded { right, is_for_stores, route, .. } = self;
+        match right {
+            Some(right) => route.wrap(from_fn(move |request, next| guard::needs(right, is_for_stores, request, next))),
             None => route,
-        };
-        Guarded { method, path, right, route }
+        }
     }
 }
 
@@ -73,7 +84,7 @@ pub fn configure(config: &mut web::ServiceConfig, routes: Vec<Guarded>, limits: 
         .app_data(web::PathConfig::default().error_handler(unusable("address")))
         .configure(assets::configure);
     for guarded in routes {
-        config.route(guarded.path, guarded.route);
+        config.route(guarded.path, guarded.into_route());
     }
     config.default_service(web::to(async |request: HttpRequest| {
         Err::<actix_web::HttpResponse, Refusal>(Refusal::no_such_page().for_request(&request))

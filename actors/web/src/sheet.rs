@@ -20,6 +20,8 @@ const WIDE_CHARS: usize = 60;
 pub struct Section {
     pub title: String,
     pub note: String,
+    /// The address to which a form sends a table file as it is. At most one on a page.
+    pub upload: Option<&'static str>,
     pub filter: Option<Form>,
     pub facts: Vec<(String, String)>,
     pub table: Option<Table>,

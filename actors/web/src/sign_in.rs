@@ -2,12 +2,12 @@
 
 use actix_web::cookie::time::Duration;
 use actix_web::cookie::{Cookie, SameSite};
-use actix_web::http::{Uri, header};
+use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use serde::Deserialize;
 
 use crate::doors::Doors;
-use crate::layout::{next_address, sign_in as draw};
+use crate::layout::{next_address, previous_address, sign_in as draw};
 use crate::refusal::Refusal;
 use crate::routes::{Guarded, get, post};
 use crate::site::Site;
@@ -62,8 +62,7 @@ pub struct Chosen {
 async fn choose_language(request: HttpRequest, form: web::Form<Chosen>) -> Result<HttpResponse, Refusal> {
     let language = Language::with_code(&form.language);
     let language = language.ok_or_else(|| Refusal::bad_request("There are no pages in this language."))?;
-    let from = request.headers().get(header::REFERER).and_then(|from| from.to_str().ok()?.parse::<Uri>().ok());
-    let there = from.as_ref().and_then(Uri::path_and_query).map_or("/", |path| next_address(path.as_str()));
+    let there = previous_address(&request);
     let cookie = Cookie::build(texts::COOKIE, language.code()).path("/").same_site(SameSite::Lax).http_only(true);
     let cookie = cookie.max_age(CHOICE_LASTS).finish();
     Ok(HttpResponse::SeeOther().cookie(cookie).insert_header((header::LOCATION, there)).finish())

@@ -31,6 +31,8 @@ pub struct Pages {
     menu: &'static [MenuItem],
     texts: &'static Texts,
     routes: fn() -> Vec<Guarded>,
+    /// The paths that are open to visitors who are bound to stores.
+    for_stores: Vec<&'static str>,
     ground: Arc<dyn Any + Send + Sync>,
     share: Share,
 }
@@ -42,7 +44,8 @@ impl Pages {
         let share = move |config: &mut ServiceConfig| {
             config.app_data(data.clone());
         };
-        Pages { menu, texts: G::texts(), routes, ground, share: Arc::new(share) }
+        let for_stores = routes().iter().filter(|route| route.is_for_stores).map(|route| route.path).collect();
+        Pages { menu, texts: G::texts(), routes, for_stores, ground, share: Arc::new(share) }
     }
 }
 
@@ -75,7 +78,8 @@ impl Site {
     pub fn menu(&self, visitor: &Visitor) -> Vec<(&'static str, String)> {
         let lines = self.features.iter().flat_map(|feature| {
             let words = Words::new(feature.texts, visitor.language);
-            feature.menu.iter().map(move |item| (item, words))
+            let is_open = move |item: &&MenuItem| visitor.stores.is_all() || feature.for_stores.contains(&item.href);
+            feature.menu.iter().filter(is_open).map(move |item| (item, words))
         });
         lines
             .filter(|(item, _)| visitor.may(item.right))

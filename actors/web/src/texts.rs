@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use actix_web::HttpRequest;
 use actix_web::http::header::{AcceptLanguage, Header, Preference};
 use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta, Utc};
-use domain::money::Money;
+use domain::money::Price;
 pub use fluent_bundle::FluentValue;
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
@@ -125,7 +125,7 @@ macro_rules! locales {
 }
 
 /// Texts that all pages share.
-static KIT: LazyLock<Texts> = locales!("kit.ftl");
+static KIT: LazyLock<Texts> = locales!("kit.ftl", "sheets.ftl");
 
 /// The texts of a feature, and those of every page, in one language.
 #[derive(Clone, Copy)]
@@ -181,8 +181,8 @@ impl Words {
     }
 
     /// "1 234 567.89" with narrow spaces; a comma where people write one.
-    pub fn money(&self, amount: Money) -> String {
-        self.number(&amount.to_string())
+    pub fn money(&self, amount: impl Into<Price>) -> String {
+        self.number(&amount.into().to_string())
     }
 
     pub fn count(&self, count: impl TryInto<i64>) -> String {
@@ -253,7 +253,7 @@ mod tests {
 
     #[test]
     fn figures_are_written_as_people_write_them() {
-        let shown = |language, minor| Words::of_kit(language).money(Money::from_minor(minor)).replace(GROUP, "_");
+        let shown = |language, minor| Words::of_kit(language).money(Price::from_minor(minor)).replace(GROUP, "_");
         assert_eq!(shown(Language::En, 0), "0.00");
         assert_eq!(shown(Language::En, 123_456_789), "1_234_567.89");
         assert_eq!(shown(Language::En, -100_000), "\u{2212}1_000.00");

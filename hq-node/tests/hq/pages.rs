@@ -1,5 +1,6 @@
 //! A head office on a free port, tested over HTTP as browsers and machines use it.
 
+use chrono::{DateTime, FixedOffset};
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use expect_test::expect;
@@ -19,7 +20,7 @@ use runtime::stats::Status;
 use runtime::supervisor::Order;
 use serde_json::{Value, json};
 use web::doors::Machine;
-use web::rights::{Right, Role};
+use web::rights::{Right, Role, Stores};
 
 const PASSWORD: &str = "correct horse battery";
 
@@ -41,7 +42,12 @@ impl Office {
         settings.admin_password = Some(PASSWORD.to_owned());
         settings.machines = Role::ALL
             .into_iter()
-            .map(|role| Machine { machine: format!("a machine as {role}"), token: token(role), role })
+            .map(|role| Machine {
+                machine: format!("a machine as {role}"),
+                token: token(role),
+                role,
+                stores: Stores::default(),
+            })
             .collect();
         let node = HqNode::start(settings).await.unwrap();
         let browser = Client::builder().redirect(redirect::Policy::none()).build().unwrap();
@@ -68,30 +74,35 @@ impl Office {
 
     /// A receipt arrives from store S1.
     async fn sell(&self, sequence: u64, price: &str) {
-        let receipt: Receipt = serde_json::from_value(json!({
-            "uid": uuid::Uuid::now_v7(), "store": "S1", "till": 1, "sequence": sequence, "shift": 1,
-            "business_day": "2026-11-25", "kind": "sale", "at": "2026-11-25T09:15:00+03:00", "operator": "7",
-            "lines": [{"line": 1, "code": "10", "name": "Bread", "quantity": "1", "unit_price": price, "discount": "0.00",
-                "amount": price, "vat_rate": "none", "vat": "0.00", "voided": false}],
-            "discount": "0.00", "rounding": "0.00", "total": price, "vat": [], "change": "0.00", "fiscal": null,
-            "tenders": [{"tender": "cash", "amount": price}],
-        }))
-        .unwrap();
-        apply(&self.node, sequence, &Document::ReceiptClosed(Box::new(receipt))).await;
+        sell(&self.node, "S1", "2026-11-25T09:15:00+03:00".parse().unwrap(), sequence, price).await;
     }
 }
 
-/// A document of till 1 arrives from store S1.
-async fn apply(node: &HqNode, sequence: u64, document: &Document) {
+/// A receipt of till 1 arrives from `store`.
+pub(crate) async fn sell(node: &HqNode, store: &str, at: DateTime<FixedOffset>, sequence: u64, price: &str) {
+    let receipt: Receipt = serde_json::from_value(json!({
+        "uid": uuid::Uuid::now_v7(), "store": store, "till": 1, "sequence": sequence, "shift": 1,
+        "business_day": at.date_naive(), "kind": "sale", "at": at, "operator": "7",
+        "lines": [{"line": 1, "code": "10", "name": "Bread", "quantity": "1", "unit_price": price, "discount": "0.00",
+            "amount": price, "vat_rate": "none", "vat": "0.00", "voided": false}],
+        "discount": "0.00", "rounding": "0.00", "total": price, "vat": [], "change": "0.00", "fiscal": null,
+        "tenders": [{"tender": "cash", "amount": price}],
+    }))
+    .unwrap();
+    apply(node, store, sequence, &Document::ReceiptClosed(Box::new(receipt))).await;
+}
+
+/// A document of till 1 arrives from `store`.
+pub(crate) async fn apply(node: &HqNode, store: &str, sequence: u64, document: &Document) {
     let received = Received {
         id: uuid::Uuid::now_v7(),
         type_id: document.type_id(),
         schema: 1,
-        origin: Origin { store: StoreId::new("S1").unwrap(), till: TillId(1), sequence, chain: [0; 16] },
+        origin: Origin { store: StoreId::new(store).unwrap(), till: TillId(1), sequence, chain: [0; 16] },
         created_ms: 0,
         body: document.to_body(),
     };
-    let from = Peer { name: "S1".to_owned(), role: PeerRole::Store };
+    let from = Peer { name: store.to_owned(), role: PeerRole::Store };
     let transaction = node.database().begin().await.unwrap();
     let ledger = backoffice::ledger::TradeLedger::new(false);
     assert_eq!(ledger.apply(&transaction, &from, &[received]).await.unwrap(), [Outcome::Applied]);
@@ -259,7 +270,7 @@ async fn items_by_the_interface_and_a_file_with_a_bad_row() {
     assert_eq!(changed.json::<Value>().await.unwrap()["changed"], 1);
     let same = put("/api/v1/items/10", json!({"name": "Bread", "price": "95.00", "vat": "10"})).await.unwrap();
     assert_eq!(same.json::<Value>().await.unwrap()["unchanged"], 1);
-    let broken = put("/api/v1/items/10", json!({"name": "Bread", "price": "95.001", "vat": "10"})).await.unwrap();
+    let broken = put("/api/v1/items/10", json!({"name": "Bread", "price": "95.0001", "vat": "10"})).await.unwrap();
     assert_eq!(broken.status(), StatusCode::BAD_REQUEST);
     let negative = put("/api/v1/items/10", json!({"name": "Bread", "price": "-1", "vat": "10"})).await.unwrap();
     assert_eq!(negative.status(), StatusCode::UNPROCESSABLE_ENTITY);
@@ -394,7 +405,7 @@ async fn a_server_that_fails_is_back_at_its_address() {
 
 #[actix_web::test]
 async fn the_accounts_day_ends_where_the_chain_sells_last() {
-    let at = |text: &str| chrono::DateTime::parse_from_rfc3339(text).unwrap();
+    let at = |text: &str| DateTime::parse_from_rfc3339(text).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let mut settings = Settings::in_process(folder.path());
     settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
@@ -415,7 +426,7 @@ async fn the_accounts_day_ends_where_the_chain_sells_last() {
         operator: OperatorNumber("7".to_owned()),
         float: Money::ZERO,
     });
-    apply(&node, 1, &opened).await;
+    apply(&node, "S1", 1, &opened).await;
     node.shutdown().await;
     let (day, node) = day_of_accounts().await;
     assert_eq!(day, "2026-12-19".parse().ok(), "a shop in Moscow still sells");

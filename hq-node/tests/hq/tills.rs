@@ -1,8 +1,16 @@
 //! What the head office tells its tills about people, settings and single items: through pages, the API and
 //! commands.
 
+#[path = "tills/browser.rs"]
+mod browser;
+#[path = "tills/forms.rs"]
+mod forms;
+#[path = "tills/imports.rs"]
+mod imports;
 #[path = "tills/languages.rs"]
 mod languages;
+#[path = "tills/stores.rs"]
+mod stores;
 
 use std::path::Path;
 use std::process::Command;
@@ -20,7 +28,10 @@ use reqwest::header::LOCATION;
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
 use serde_json::{Value, json};
 use web::doors::Machine;
-use web::rights::Role;
+use web::rights::{Role, Stores};
+
+/// The token of an `hq_admin` that is bound to the store North.
+const NORTH_TOKEN: &str = "a-long-token-of-north";
 
 struct Office {
     node: HqNode,
@@ -49,8 +60,15 @@ impl Office {
         let mut settings = Settings::in_process(folder.path());
         settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
         settings.admin_password = Some("correct horse battery".to_owned());
-        let machine = |role| Machine { machine: format!("a machine as {role}"), token: token(role), role };
+        let machine = |role| Machine {
+            machine: format!("a machine as {role}"),
+            token: token(role),
+            role,
+            stores: Stores::default(),
+        };
         settings.machines = Role::ALL.into_iter().map(machine).collect();
+        let of_north = json!({"machine": "north", "token": NORTH_TOKEN, "role": "hq_admin", "stores": ["North"]});
+        settings.machines.push(serde_json::from_value(of_north).unwrap());
         let node = HqNode::start(settings).await.unwrap();
         let browser = Client::builder().redirect(redirect::Policy::none()).build().unwrap();
         Office { node, browser, _folder: folder }
@@ -117,7 +135,7 @@ async fn every_section_has_a_page_whose_form_can_be_sent() {
     let office = Office::open().await;
     office.node.admit_store(&StoreId::new("S1").unwrap(), "a token of a store").await.unwrap();
     let (status, index) = office.get("/tills/settings").await;
-    assert!(status == StatusCode::OK && index.contains("as built in"), "{index}");
+    assert!(status == StatusCode::OK && index.contains("Default"), "{index}");
     for kind in sections::SECTIONS {
         let (status, page) = office.get(&format!("/tills/settings/{}?store=S1", kind.name)).await;
         assert_eq!(status, StatusCode::OK, "{}", kind.name);
@@ -150,7 +168,7 @@ async fn every_section_has_a_page_whose_form_can_be_sent() {
     let (_, page) = office.send(cash, &form("500")).await.unwrap_err();
     assert!(page.contains("settings cash/S1, round_to: 500.00 is not between 0 and 100.00"), "{page}");
     office.send(cash, &[("store", "S1"), ("do", "remove")]).await.unwrap();
-    assert!(office.get(&there).await.1.contains("as built in"));
+    assert!(office.get(&there).await.1.contains("default"));
     office.node.shutdown().await;
 }
 
@@ -240,7 +258,7 @@ async fn people_at_the_tills_by_the_page_and_the_interface() {
         ("number", "8"),
         ("name", "Boris"),
         ("role", "cashier"),
-        ("pin", "1"),
+        ("pin", "1357"),
         ("card", "CARD-OF-ANNA"),
         ("do", "save"),
     ];
@@ -255,7 +273,7 @@ async fn people_at_the_tills_by_the_page_and_the_interface() {
     office.send(path, &promoted).await.unwrap();
     let (_, shown) = office.json(Method::GET, "/api/v1/operators/7", json!(null)).await;
     assert_eq!(shown, json!({"number": "7", "name": "Anna", "role": "senior_cashier", "has_card": true}));
-    let body = json!({"name": "Boris", "role": "cashier", "pin": "1", "card": "CARD-OF-ANNA"});
+    let body = json!({"name": "Boris", "role": "cashier", "pin": "1357", "card": "CARD-OF-ANNA"});
     let (status, refusal) = office.json(Method::PUT, "/api/v1/operators/8", body).await;
     assert_eq!(status, StatusCode::UNPROCESSABLE_ENTITY, "{refusal}");
     let body = json!({"name": "Anna", "role": "cashier", "card": ""});

@@ -87,7 +87,7 @@ impl Chain {
         role: Role,
         card: Option<String>,
     ) -> Result<(), String> {
-        let operators = vec![NewOperator { number, name, pin: Some(pin), role, card }];
+        let operators = vec![NewOperator { number, name, pin: Some(pin), role, card, stores: None }];
         said(self.changes()?.put_operators.ask(PutOperators { operators }).await)
     }
 

@@ -1,9 +1,10 @@
 //! `hq-node user`: who may sign in to the pages.
 
 use clap::Subcommand;
+use domain::ids::StoreId;
 use program::office::Office;
 use web::password;
-use web::rights::Role;
+use web::rights::{Role, Stores};
 
 use crate::{people, sign_in};
 
@@ -12,9 +13,16 @@ pub enum What {
     /// Add a person or change one; their open sessions end. Without --password one is generated and printed.
     Add {
         name: String,
-        /// hq_analyst, hq_admin, operator or shop.
+        /// hq_analyst, hq_admin, operator, store_admin or shop.
         #[arg(long, default_value = "hq_analyst")]
         role: Role,
+        /// A store to which the person's rights are limited; repeat it for several. If omitted, an existing person
+        /// keeps theirs and a new one gets all stores.
+        #[arg(long = "store", value_name = "CODE")]
+        stores: Vec<StoreId>,
+        /// Let the person's rights hold in the whole chain.
+        #[arg(long, conflicts_with = "stores")]
+        all_stores: bool,
         /// Use the variable to keep it out of the process list.
         #[arg(long, env = "OPENSTORE_PASSWORD", hide_env_values = true)]
         password: Option<String>,
@@ -28,13 +36,25 @@ pub enum What {
     },
 }
 
+fn role_in(role: &str, stores: &Stores) -> String {
+    if stores.is_all() { role.to_owned() } else { format!("{role} of {stores}") }
+}
+
 pub(super) async fn run(what: What) -> anyhow::Result<()> {
     match what {
-        What::Add { name, role, password, at } => {
+        What::Add { name, role, stores, all_stores, password, at } => {
             let database = at.open().await?;
             let made_up = if password.is_none() { Some(password::random()) } else { None };
             let secret = password.or(made_up.clone()).unwrap_or_default();
-            sign_in::put(&database, &name, role, &secret).await?;
+            let stores = match people::find(&database.reader, name.trim()).await? {
+                Some(known) if stores.is_empty() && !all_stores => sign_in::stores_of(&known)?,
+                _ => Stores(stores),
+            };
+            sign_in::put_for(&database, &name, role, &stores, &secret).await?;
+            if role == Role::StoreAdmin && stores.is_all() && !all_stores {
+                eprintln!("{name} administers ALL stores: use --store CODE to limit that");
+            }
+            let role = role_in(role.as_str(), &stores);
             match made_up {
                 Some(made_up) => println!("{name} may sign in as {role} with the password {made_up}"),
                 None => println!("{name} may sign in as {role}"),
@@ -44,7 +64,8 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
         What::List { at } => {
             let database = at.open().await?;
             for person in people::all(&database.reader).await? {
-                println!("{}  {}{}", person.name, person.role, if person.enabled { "" } else { "  (may not sign in)" });
+                let role = role_in(&person.role, &sign_in::stores_of(&person)?);
+                println!("{}  {role}{}", person.name, if person.enabled { "" } else { "  (may not sign in)" });
             }
             Ok(database.close().await?)
         }

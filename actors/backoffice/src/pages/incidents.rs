@@ -26,8 +26,9 @@ struct Body<'a> {
 
 pub async fn page(page: Page<ViewStores, Trade>) -> Result<HttpResponse, Refusal> {
     let (words, offset) = (&page.words, *page.clock.now().offset());
-    let found = incidents::newest(&page.reader, SHOWN_MAX).await.map_err(Refusal::failed)?;
-    let waiting = parked::list(&page.reader, SHOWN_MAX).await.map_err(Refusal::failed)?;
+    let stores = &page.visitor.stores;
+    let found = incidents::newest(&page.reader, stores.only(), SHOWN_MAX).await.map_err(Refusal::failed)?;
+    let waiting = parked::list(&page.reader, stores.only(), SHOWN_MAX).await.map_err(Refusal::failed)?;
     let incidents = TableOf::new(words.say("incidents-title"), found)
         .text(words.say("incidents-when"), |incident| words.time(incident.at_ms, offset))
         .text(words.say("column-till"), |incident| format!("{}/{}", incident.store, incident.till))

@@ -4,14 +4,19 @@ use std::collections::BTreeMap;
 
 use actix_web::HttpResponse;
 use chrono::{NaiveDate, TimeDelta};
-use sea_orm::DatabaseConnection;
 use serde::Deserialize;
 use web::address::escaped;
+use web::doors::Visitor;
+use web::page::Page;
 use web::refusal::Refusal;
-use web::report::export;
+use web::report::{Table, export};
+use web::rights::ViewSales;
 use web::texts::Words;
 
-use crate::reports::{self, Arguments, ReportError};
+use super::Trade;
+use crate::reports::{self, Arguments, Report, ReportError};
+
+type Reader = Page<ViewSales, Trade>;
 
 /// Empty fields count as left out.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -36,20 +41,42 @@ fn day(text: &str) -> Result<Option<NaiveDate>, ReportError> {
 }
 
 impl Query {
-    pub fn arguments(&self) -> Result<Arguments, ReportError> {
-        Ok(Arguments {
+    /// The arguments, limited to the visitor's stores. What cannot be used is left out, and [`Query::check`] names it.
+    pub fn arguments(&self, visitor: &Visitor) -> Arguments {
+        Arguments {
             by: given(&self.by).map(str::to_owned),
-            from: day(&self.from)?,
-            to: day(&self.to)?,
+            from: day(&self.from).unwrap_or_default(),
+            to: day(&self.to).unwrap_or_default(),
             store: given(&self.store).map(str::to_owned),
             more: self.more.iter().filter_map(|(name, value)| Some((name.clone(), given(value)?.to_owned()))).collect(),
-        })
+            allowed: visitor.stores.clone(),
+        }
+    }
+
+    /// Refuses a malformed day, in the words of `refused`, and a store that is not the visitor's.
+    pub fn check(&self, visitor: &Visitor, refused: impl Fn(ReportError) -> Refusal) -> Result<(), Refusal> {
+        day(&self.from).and(day(&self.to)).map_err(refused)?;
+        given(&self.store).map_or(Ok(()), |store| visitor.require_store(store))
+    }
+
+    /// The report for a page. If it is refused, the table is empty, so that the page can still show its filter.
+    pub async fn run(&self, page: &Reader, report: &Report, arguments: &Arguments) -> (Table, Option<Refusal>) {
+        let refused = |error| refused_in(&page.words, error);
+        let made = async {
+            self.check(&page.visitor, refused)?;
+            report.run(&page.reader, arguments).await.map_err(refused)
+        };
+        made.await.map_or_else(|refusal| (Table::default(), Some(refusal)), |made| (made, None))
     }
 
     /// The report as a file, or as data for a program.
-    pub async fn export(self, database: &DatabaseConnection, name: &str) -> Result<HttpResponse, Refusal> {
+    pub async fn export(self, page: &Reader, name: &str, is_for_program: bool) -> Result<HttpResponse, Refusal> {
         let report = reports::find(name).map_err(refused)?;
-        let made = report.run(database, &self.arguments().map_err(refused)?).await.map_err(refused)?;
+        self.check(&page.visitor, refused)?;
+        let made = report.run(&page.reader, &self.arguments(&page.visitor)).await.map_err(refused)?;
+        if is_for_program {
+            return export::answer_program(report.name, self.format, made).await;
+        }
         export::answer_beside(report.name, self.format, made).await
     }
 }
@@ -89,13 +116,13 @@ pub fn refused_in(words: &Words, error: ReportError) -> Refusal {
 
 /// The address of a page or a file with these arguments.
 pub fn link(path: &str, arguments: &Arguments, format: Option<&str>) -> String {
-    let Arguments { by, from, to, store, more } = arguments;
+    let Arguments { by, from, to, store, more, .. } = arguments;
     let days =
         [("from", from), ("to", to)].into_iter().filter_map(|(name, day)| Some((name, day.as_ref()?.to_string())));
     let query = by.iter().map(|by| ("by", by.clone())).chain(days);
     let query = query.chain(store.iter().map(|store| ("store", store.clone())));
     let query = query.chain(more.iter().map(|(name, value)| (name.as_str(), value.clone())));
     let query = query.chain(format.map(|format| ("format", format.to_owned())));
-    let pairs: Vec<String> = query.map(|(name, value)| format!("{name}={}", escaped(&value))).collect();
+    let pairs: Vec<String> = query.map(|(name, value)| format!("{}={}", escaped(name), escaped(&value))).collect();
     format!("{path}?{}", pairs.join("&"))
 }

@@ -45,6 +45,8 @@ pub struct Body<'a> {
     /// The SVG and an optional note.
     pub chart: Option<(String, Option<String>)>,
     pub note: String,
+    /// Shown in place of the report.
+    pub refusal: Option<Refusal>,
 }
 
 /// A link in the switcher above the report.
@@ -72,12 +74,14 @@ impl<'a> Body<'a> {
         table: Table,
     ) -> Body<'a> {
         let asked_for = |code: &str| arguments.store.as_deref() == Some(code);
+        let now = page.now.borrow().clone();
+        let stores = now.stores.iter().filter(|store| page.visitor.stores.has(&store.code));
         let exports = format!("{path}/export");
         Body {
             words: &page.words,
             path,
             arguments,
-            stores: page.now.borrow().stores.iter().map(|store| (store.code.clone(), asked_for(&store.code))).collect(),
+            stores: stores.map(|store| (store.code.clone(), asked_for(&store.code))).collect(),
             table,
             cut_at: (made.rows.len() > ROWS_SHOWN).then_some(ROWS_SHOWN),
             files: FILES.map(|(label, format)| (label, link(&exports, arguments, Some(format)))).to_vec(),
@@ -86,7 +90,20 @@ impl<'a> Body<'a> {
             takes: Vec::new(),
             chart: None,
             note: String::new(),
+            refusal: None,
         }
+    }
+
+    /// The page, with the status of its refusal if it has one.
+    pub fn answer(&self, page: &Page<ViewSales, Trade>, title: &str, here: &str) -> Result<HttpResponse, Refusal> {
+        match &self.refusal {
+            Some(refusal) => page.draw_refused(title, here, self, refusal),
+            None => page.draw(title, here, self),
+        }
+    }
+
+    fn refused(&self) -> Option<String> {
+        self.refusal.as_ref().map(|refusal| refusal.said(self.words))
     }
 
     fn cut(&self, rows: &usize) -> String {
@@ -162,11 +179,13 @@ pub async fn page(
 ) -> Result<HttpResponse, Refusal> {
     let refused = |error| refused_in(&page.words, error);
     let (words, report) = (&page.words, reports::find(&name).map_err(refused)?);
-    let mut arguments = query.arguments().map_err(refused)?;
+    let mut arguments = query.arguments(&page.visitor);
     if arguments.from.or(arguments.to).is_none() {
         arguments = last_days(arguments, DAYS_SHOWN, page.clock.now().date_naive());
     }
-    let made = report.run(&page.reader, &arguments).await.map_err(refused)?;
+    let (made, refusal) = query.run(&page, report, &arguments).await;
+    // The filter would send a refused grouping again.
+    arguments.by.take_if(|by| !report.by.contains(&by.as_str()));
     let elsewhere = Arguments { by: None, more: BTreeMap::new(), ..arguments.clone() };
     let choice = |each: &Report| Choice {
         label: title(words, each.name),
@@ -180,9 +199,10 @@ pub async fn page(
         switch: shown_here().map(choice).collect(),
         takes: report.takes.iter().map(|taken| taken_by(words, *taken, &arguments)).collect(),
         note: words.say("report-note"),
+        refusal,
         ..Body::new(&page, &path, &arguments, &made, table)
     };
-    page.draw(&title, PATH, &body)
+    body.answer(&page, &title, PATH)
 }
 
 fn taken_by(words: &Words, taken: reports::Choice, arguments: &Arguments) -> Taken {
@@ -198,6 +218,6 @@ pub async fn export(
     query: Query<query::Query>,
     request: HttpRequest,
 ) -> Result<HttpResponse, Refusal> {
-    let exported = query.into_inner().export(&page.reader, &name).await;
+    let exported = query.into_inner().export(&page, &name, request.path().starts_with("/api/")).await;
     exported.map_err(|refusal| refusal.for_request(&request))
 }

@@ -20,6 +20,7 @@ use super::Trade;
 use super::query::{self, last_days, link, refused_in};
 use super::reports::{Body, Choice, table};
 use crate::reports::Arguments;
+use crate::reports::gaps::with_gaps;
 use crate::reports::sales::{SALES, names, newest_day};
 
 pub const PATH: &str = "/sales";
@@ -39,15 +40,17 @@ pub fn link_to_store(store: &str, day: NaiveDate) -> String {
 pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> Result<HttpResponse, Refusal> {
     let refused = |error| refused_in(&page.words, error);
     let words = &page.words;
-    let mut arguments = query.arguments().map_err(refused)?;
+    let mut arguments = query.arguments(&page.visitor);
     if arguments.from.or(arguments.to).is_none() {
-        let newest = newest_day(&page.reader).await.map_err(refused)?;
+        let newest = newest_day(&page.reader, &arguments).await.map_err(refused)?;
         arguments = last_days(arguments, DAYS_SHOWN, newest.unwrap_or_else(|| page.clock.now().date_naive()));
     }
+    let (made, refusal) = query.run(&page, &SALES, &arguments).await;
+    // The filter would send a refused grouping again.
+    arguments.by.take_if(|by| !SALES.by.contains(&by.as_str()));
     let by = arguments.by.get_or_insert_with(|| SALES.by[0].to_owned()).clone();
-    let made = SALES.run(&page.reader, &arguments).await.map_err(refused)?;
     let names = match by.as_str() {
-        "product" => names(&page.reader, &arguments).await.map_err(refused)?,
+        "product" if refusal.is_none() => names(&page.reader, &arguments).await.map_err(refused)?,
         _ => BTreeMap::new(),
     };
     let title_of = |by: &str| words.say(&format!("by-{by}"));
@@ -69,11 +72,12 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
     let body = Body {
         switch_of: words.say("sales-by"),
         switch: SALES.by.iter().map(choice).collect(),
-        chart: chart(words, &by, &made, &names),
+        chart: chart(words, &by, &with_gaps(&made, &arguments, page.clock.now().date_naive()), &names),
         note: words.say("sales-note"),
+        refusal,
         ..Body::new(&page, PATH, &arguments, &made, table)
     };
-    page.draw(&words.say("sales-menu"), PATH, &body)
+    body.answer(&page, &words.say("sales-menu"), PATH)
 }
 
 /// The SVG, and a note if bars were left out.
@@ -122,5 +126,5 @@ fn short_day(words: &Words, day: &str) -> String {
 }
 
 pub async fn export(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> Result<HttpResponse, Refusal> {
-    query.into_inner().export(&page.reader, SALES.name).await
+    query.into_inner().export(&page, SALES.name, false).await
 }

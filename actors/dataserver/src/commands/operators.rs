@@ -1,15 +1,16 @@
 //! `hq-node operator`: who may sign on at the tills, in a head office that is not running.
 
 use clap::Subcommand;
-use domain::ids::OperatorNumber;
+use domain::ids::{OperatorNumber, StoreId};
 use domain::word::word_of;
 use messages::v1::catalogue::Role;
 use program::commands::one_of;
 use program::office::Office;
 
 use super::publish;
-use crate::browse;
+use crate::invalid::Invalid;
 use crate::requests::{NewOperator, PutOperators, RemoveOperators};
+use crate::{browse, pin};
 
 #[derive(Debug, Subcommand)]
 pub enum What {
@@ -20,12 +21,20 @@ pub enum What {
         name: String,
         #[arg(long, value_parser = one_of::<Role>(["cashier", "senior_cashier", "store_admin"]))]
         role: Role,
-        /// If omitted, an existing person keeps theirs. Use the variable to keep it out of the process list.
+        /// At least four digits. If omitted, an existing person keeps theirs. Use the variable to keep it out of the
+        /// process list.
         #[arg(long, env = "OPENSTORE_PIN", hide_env_values = true)]
         pin: Option<String>,
         /// The code of the person's card; empty removes the card.
         #[arg(long, env = "OPENSTORE_CARD", hide_env_values = true)]
         card: Option<String>,
+        /// A store where the person may sign on; repeat it for several. If omitted, an existing person keeps theirs and
+        /// a new one gets all stores.
+        #[arg(long = "store", value_name = "CODE")]
+        stores: Vec<StoreId>,
+        /// Let the person sign on in every store.
+        #[arg(long, conflicts_with = "stores")]
+        all_stores: bool,
         #[command(flatten)]
         at: Office,
     },
@@ -44,9 +53,12 @@ pub enum What {
 
 pub(super) async fn run(what: What) -> anyhow::Result<()> {
     match what {
-        What::Put { number, name, role, pin, card, at } => {
+        What::Put { number, name, role, pin, card, stores, all_stores, at } => {
             let told = format!("{name} signs on as {number} ({})", word_of(&role));
-            let operator = NewOperator { number: OperatorNumber(number), name, pin, role, card };
+            let stores = (all_stores || !stores.is_empty()).then_some(stores);
+            let operator = NewOperator { number: OperatorNumber(number), name, pin, role, card, stores };
+            let is_stored = is_stored(&at, &operator.number).await;
+            pin::check(&operator, is_stored).map_err(|mistake| Invalid::Operator(operator.number.clone(), mistake))?;
             let put = PutOperators { operators: vec![operator] };
             publish(&at, async |change, _| Ok(change.put_operators.ask(put).await??)).await?;
             println!("{told}");
@@ -62,6 +74,13 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
     }
 }
 
+/// False if there is no database yet. One that cannot be read is reported when the operator is published.
+async fn is_stored(at: &Office, number: &OperatorNumber) -> bool {
+    let Ok(reader) = at.read_only().await else { return false };
+    let found = browse::operator(&reader, &number.0).await;
+    reader.close().await.is_ok() && matches!(found, Ok(Some(_)))
+}
+
 async fn list(at: &Office) -> anyhow::Result<()> {
     let database = at.existing().await?;
     let mut after: Option<String> = None;
@@ -69,7 +88,8 @@ async fn list(at: &Office) -> anyhow::Result<()> {
         let people = browse::operators(&database.reader, after.as_deref(), browse::PAGE_ROWS_MAX).await?;
         for person in &people {
             let card = if person.card_hash.is_some() { "  (card)" } else { "" };
-            println!("{}  {}  {}{card}", person.number, person.name, word_of(&person.role));
+            let stores: String = person.stores.iter().flat_map(|store| ["  ", store.as_str()]).collect();
+            println!("{}  {}  {}{card}{stores}", person.number, person.name, word_of(&person.role));
         }
         if people.len() < browse::PAGE_ROWS_MAX {
             return Ok(database.close().await?);

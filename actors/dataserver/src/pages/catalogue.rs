@@ -47,6 +47,9 @@ pub async fn page(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> 
         let next = format!("{PATH}?code={}&name={}&after={}", escaped(&code), escaped(&name), escaped(after));
         listed.links.push((words.say("next-page"), next));
     }
+    for (label, format) in [("export-csv", "csv"), ("export-xlsx", "xlsx")] {
+        listed.links.push((words.say(label), format!("{PATH}/export?format={format}")));
+    }
     listed.table = Some(table(words, &found.items));
 
     let mut search = Section::new(words.say("catalogue-search"));
@@ -117,6 +120,7 @@ fn facts(words: &Words, item: &Item) -> Vec<(String, String)> {
 fn fact(words: &Words, name: &str, kind: Kind, value: &Value) -> String {
     let word = |word: &str| words.find(&format!("fact-{name}-{word}")).unwrap_or_else(|| words.say(word));
     match (kind, value) {
+        (Kind::Flag, Value::Null) => word("no"),
         (_, Value::Null) => word("none"),
         (_, Value::Bool(is_so)) => word(if *is_so { "yes" } else { "no" }),
         (_, Value::Number(number)) => {

@@ -6,9 +6,10 @@ use web::refusal::Refusal;
 use web::texts::Words;
 
 use crate::publisher::CataloguePublisher;
+use crate::publisher::edits::{EditRow, RowEdit, RowVersion};
 use crate::requests::{
-    ImportItems, PublishError, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems, RemoveOperators,
-    RemoveTillSettings,
+    Import, PublishError, Published, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
+    RemoveOperators, RemoveTillSettings,
 };
 
 /// References to the publisher, one per request type.
@@ -21,7 +22,8 @@ pub struct Changes {
     pub remove_operators: ActorRef<RemoveOperators>,
     pub put_till_settings: ActorRef<PutTillSettings>,
     pub remove_till_settings: ActorRef<RemoveTillSettings>,
-    pub import_items: ActorRef<ImportItems>,
+    pub import: ActorRef<Import>,
+    pub edit_row: ActorRef<EditRow>,
 }
 
 impl Changes {
@@ -34,8 +36,20 @@ impl Changes {
             remove_operators: publisher.reference(),
             put_till_settings: publisher.reference(),
             remove_till_settings: publisher.reference(),
-            import_items: publisher.reference(),
+            import: publisher.reference(),
+            edit_row: publisher.reference(),
         }
+    }
+
+    /// Change one row; 409 if it no longer has the version `expected`.
+    pub(super) async fn edit(
+        &self,
+        words: &Words,
+        expected: Option<RowVersion>,
+        edit: RowEdit,
+    ) -> Result<Published, Refusal> {
+        let done = answered(words, self.edit_row.ask(EditRow { expected, edit }).await)?;
+        done.ok_or_else(|| Refusal::conflict(words.say("edit-collided")))
     }
 }
 

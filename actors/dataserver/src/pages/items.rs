@@ -3,21 +3,21 @@
 use actix_web::web::{Form, Query};
 use domain::ids::ItemCode;
 use domain::item::{self, FIELDS, Item};
+use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use web::address::escaped;
-use web::forms::{self, ACTION, Field, Filled, Kind, choice};
+use web::forms::{self, Field, Filled, Kind, choice};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::ChangeCatalogue;
 use web::sheet::seen_at;
 use web::texts::Words;
 
-use super::changes::answered;
 use super::edit::{self, Edit};
 use super::{Answer, Catalogue, catalogue, failed};
-use crate::requests::{PutItems, RemoveItems};
-use crate::{browse, import};
+use crate::publisher::edits::{RowEdit, RowVersion};
+use crate::{browse, import, rules};
 
 pub const PATH: &str = "/catalogue/edit";
 
@@ -26,7 +26,8 @@ fn fields(words: &Words, is_new: bool) -> Vec<Field> {
         let kind = match field.kind {
             item::Kind::Text | item::Kind::Vat | item::Kind::Hours | item::Kind::Weight => Kind::Text,
             item::Kind::Texts => Kind::Texts,
-            item::Kind::Amount | item::Kind::Amounts(_) => Kind::Amount,
+            item::Kind::Amount => Kind::Price,
+            item::Kind::Amounts(_) => Kind::Amount,
             item::Kind::Whole(_) => Kind::Whole,
             item::Kind::Flag => Kind::Flag,
             item::Kind::Unit => Kind::Choice(vec![
@@ -85,12 +86,13 @@ pub struct Asked {
 
 type Here = Page<ChangeCatalogue, Catalogue>;
 
-fn draw(page: &Here, is_new: bool, filled: &Filled, refusal: Option<&Refusal>) -> Answer {
+fn draw(page: &Here, is_new: bool, filled: &Filled, refusal: Option<&Refusal>, to_confirm: Option<String>) -> Answer {
     let words = &page.words;
     let title = if is_new { words.say("item-new") } else { forms::text(filled, "name").to_owned() };
     let body = Edit {
         words,
         refusal,
+        to_confirm,
         note: String::new(),
         action: PATH.to_owned(),
         hidden: ("is_new", is_new.to_string()),
@@ -104,35 +106,56 @@ fn draw(page: &Here, is_new: bool, filled: &Filled, refusal: Option<&Refusal>) -
 
 pub async fn page(page: Here, asked: Query<Asked>) -> Answer {
     let is_new = asked.code.is_empty();
-    let item = if is_new {
-        json!({ "discountable": true })
+    let fields = fields(&page.words, is_new);
+    let filled = if is_new {
+        forms::fill(&fields, &json!({ "discountable": true }))
     } else {
         let found = browse::item(&page.reader, &asked.code).await.map_err(failed)?;
-        to_form(&found.ok_or_else(|| Refusal::not_found(page.say("item-unknown")))?)
+        edit::opened(&fields, &to_form(&found.ok_or_else(|| Refusal::not_found(page.say("item-unknown")))?))
     };
-    draw(&page, is_new, &forms::fill(&fields(&page.words, is_new), &item), None)
+    draw(&page, is_new, &filled, None, None)
 }
 
-/// Returns the URL to redirect to.
-async fn change(page: &Here, filled: &Filled, is_new: bool) -> Result<String, Refusal> {
-    let (words, code) = (&page.words, ItemCode(forms::text(filled, "code").to_owned()));
-    if forms::text(filled, ACTION) == "remove" {
-        answered(words, page.change.remove_items.ask(RemoveItems { codes: vec![code] }).await)?;
-        return Ok(catalogue::PATH.to_owned());
+/// The question about a price that is probably mistyped.
+fn price_question(words: &Words, old: Option<&Item>, new: &Item) -> Option<String> {
+    // An open price is entered at the till, so the catalogue's may well be zero.
+    let is_free = |item: &Item| item.price.is_zero() && item.open_price.is_none();
+    let price = ("new", words.money(new.price).into());
+    if new.price.is_zero() {
+        return (is_free(new) && !old.is_some_and(is_free)).then(|| words.with("edit-price-zero", [price]));
     }
-    if is_new && browse::item(&page.reader, &code.0).await.map_err(failed)?.is_some() {
+    let old = old.filter(|old| rules::price_jumps(old.price, new.price))?;
+    Some(words.with("edit-price-jump", [("old", words.money(old.price).into()), price]))
+}
+
+async fn change(page: &Here, sent: &mut Filled) -> Answer {
+    let (words, is_new) = (&page.words, edit::is_new(sent));
+    let (code, fields) = (ItemCode(forms::text(sent, "code").to_owned()), fields(words, is_new));
+    let version = RowVersion::read(&page.reader, ITEMS, &code.0).await.map_err(failed)?;
+    let stored = browse::item(&page.reader, &code.0).await.map_err(failed)?;
+    if is_new && stored.is_some() {
         return Err(Refusal::against_rules(words.with("item-there-already", [("code", code.0.into())])));
     }
-    let read = forms::read(words, &fields(words, is_new), filled);
+    edit::require_fresh(words, &fields, stored.as_ref().map(to_form).as_ref(), sent)?;
+    if edit::removes(sent) {
+        page.change.edit(words, Some(version), RowEdit::RemoveItem(code)).await?;
+        return Ok(seen_at(catalogue::PATH));
+    }
+    let read = forms::read(words, &fields, sent);
     let item = read.and_then(|form| from_form(words, form)).map_err(Refusal::against_rules)?;
-    answered(words, page.change.put_items.ask(PutItems { items: vec![item] }).await)?;
-    Ok(format!("{}/items/{}", catalogue::PATH, escaped(&code.0)))
+    // Nobody is asked to confirm what would then be refused.
+    rules::refuse_item(&item).map_err(|invalid| Refusal::against_rules(invalid.said(words)))?;
+    let price = item.price.to_string();
+    if forms::text(sent, "confirmed_price") != price
+        && let Some(question) = price_question(words, stored.as_ref(), &item)
+    {
+        return draw(page, is_new, sent, Some(&Refusal::conflict(question)), Some(price));
+    }
+    page.change.edit(words, Some(version), RowEdit::PutItem(Box::new(item))).await?;
+    Ok(seen_at(&format!("{}/items/{}", catalogue::PATH, escaped(&code.0))))
 }
 
-pub async fn save(page: Here, form: Form<Filled>) -> Answer {
-    let is_new = forms::text(&form, "is_new") == "true";
-    match change(&page, &form, is_new).await {
-        Ok(there) => Ok(seen_at(&there)),
-        Err(refusal) => draw(&page, is_new, &form, Some(&refusal)),
-    }
+pub async fn save(page: Here, Form(mut sent): Form<Filled>) -> Answer {
+    let changed = change(&page, &mut sent).await;
+    changed.or_else(|refusal| draw(&page, edit::is_new(&sent), &sent, Some(&refusal), None))
 }

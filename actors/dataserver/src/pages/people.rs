@@ -1,27 +1,28 @@
-//! Pages of till operators, with their cards, PINs and roles.
+//! Pages of till operators, with their cards, PINs, roles and stores.
+
+use std::collections::BTreeSet;
 
 use actix_web::web::{Form, Query};
 use askama::Template;
-use domain::ids::OperatorNumber;
+use domain::ids::{OperatorNumber, StoreId};
 use domain::word::word_of;
 use messages::v1::catalogue::{Operator, Role};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::escaped;
-use web::forms::{self, ACTION, Field, Filled, Kind};
-use web::page::Page;
+use web::forms::{self, Field, Filled, Kind, choice, stale};
 use web::refusal::Refusal;
-use web::rights::ChangePeople;
 use web::sheet::{Section, Sheet, Told, seen_at};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
-use super::changes::answered;
 use super::edit::{self, Edit};
+use super::staff::{self, Manager};
 use super::till_settings::sections::ROLES;
-use super::{Answer, Catalogue, failed};
+use super::{Answer, failed, imports};
 use crate::browse;
-use crate::requests::{NewOperator, PutOperators, RemoveOperators};
+use crate::publisher::edits::RowEdit;
+use crate::requests::NewOperator;
 
 pub const PATH: &str = "/tills/people";
 pub const PERSON: &str = "/tills/people/person";
@@ -35,20 +36,17 @@ pub struct Asked {
     saved: bool,
 }
 
-type Here = Page<ChangePeople, Catalogue>;
-
-pub async fn page(page: Here, asked: Query<Asked>) -> Answer {
+pub async fn page(page: Manager, asked: Query<Asked>) -> Answer {
     let words = &page.words;
-    let after = Some(asked.after.as_str()).filter(|after| !after.is_empty());
-    let mut people = browse::operators(&page.reader, after, ROWS_SHOWN + 1).await.map_err(failed)?;
-    let more = people.len() > ROWS_SHOWN;
-    people.truncate(ROWS_SHOWN);
-
+    let (people, next) = staff::list(&page, &asked.after, ROWS_SHOWN).await?;
     let mut section = Section::new(words.say("people-title"));
     section.table = Some(table(words, &people));
     section.links.push((words.say("person-add"), PERSON.to_owned()));
-    if let Some(last) = people.last().filter(|_| more) {
-        section.links.push((words.say("next-page"), format!("{PATH}?after={}", escaped(&last.number.0))));
+    if page.visitor.stores.is_all() {
+        section.links.push((words.say("import-file"), imports::PEOPLE.to_owned()));
+    }
+    if let Some(last) = next {
+        section.links.push((words.say("next-page"), format!("{PATH}?after={}", escaped(&last))));
     }
     section.links.push((words.say("people-roles"), "/tills/settings/roles".to_owned()));
     let told = Told::done(asked.saved.then(|| words.say("saved")));
@@ -61,6 +59,10 @@ fn table(words: &Words, people: &[Operator]) -> Table {
         .text(words.say("person-number"), |person| link(&person.number.0))
         .text(words.say("person-name"), |person| Cell::text(&person.name).tone("wide"))
         .text(words.say("person-role"), |person| words.word(word_of(&person.role)))
+        .text(words.say("person-stores"), |person| match person.stores.as_slice() {
+            [] => Cell::text(words.say("person-stores-all")).tone("quiet"),
+            stores => Cell::text(stores.iter().map(StoreId::as_str).collect::<Vec<_>>().join(", ")).tone("wide"),
+        })
         .text(words.say("person-card"), |person| match person.card_hash {
             Some(_) => Cell::text(words.say("yes")),
             None => Cell::text(words.say("no")).tone("quiet"),
@@ -68,10 +70,25 @@ fn table(words: &Words, people: &[Operator]) -> Table {
         .or(words.say("people-none"))
 }
 
-fn fields(words: &Words, is_new: bool) -> Vec<Field> {
+fn fields(page: &Manager, is_new: bool, filled: &Filled) -> Vec<Field> {
+    let (words, own) = (&page.words, &page.visitor.stores);
     let field = |name, kind| edit::field(words, "person", name, kind);
     let roles = edit::choices(words, ROLES.map(|(_, name)| name));
-    vec![field("number", Kind::Text).fixed(!is_new), field("name", Kind::Text), field("role", Kind::Choice(roles))]
+    // A store that has not linked yet is offered too, if the operator or the visitor has it.
+    let checked = filled.iter().filter(|(name, _)| name == "stores").map(|(_, code)| code.clone());
+    let codes = (page.stores)().into_iter().chain(checked).chain(own.0.iter().map(StoreId::to_string));
+    let codes: BTreeSet<String> = codes.filter(|code| own.has(code)).collect();
+    let stores = field("stores", Kind::Words(codes.iter().map(|code| choice(code, code)).collect()));
+    vec![
+        field("number", Kind::Text).fixed(!is_new),
+        field("name", Kind::Text),
+        field("role", Kind::Choice(roles)),
+        if own.is_all() { stores.help(words.say("person-stores-none-is-all")) } else { stores },
+    ]
+}
+
+fn to_form(operator: &Operator) -> Value {
+    json!({ "number": operator.number, "name": operator.name, "role": operator.role, "stores": operator.stores })
 }
 
 /// The ordinary fields, plus masked inputs for the PIN and the card, which are never sent back.
@@ -82,16 +99,23 @@ struct Person<'a> {
     fields: String,
     is_new: bool,
     has_card: bool,
+    drops_card: bool,
+    /// The refused form had a PIN or a card.
+    had_secrets: bool,
 }
 
-fn draw(page: &Here, is_new: bool, has_card: bool, filled: &Filled, refusal: Option<&Refusal>) -> Answer {
+fn draw(page: &Manager, is_new: bool, has_card: bool, filled: &Filled, refusal: Option<&Refusal>) -> Answer {
     let words = &page.words;
     let title = if is_new { words.say("person-new") } else { forms::text(filled, "name").to_owned() };
-    let fields = forms::draw(words, "person", &fields(words, is_new), filled)?;
-    let fields = Person { words, fields, is_new, has_card }.render();
+    let fields = forms::draw(words, "person", &fields(page, is_new, filled), filled)?;
+    let has = |name| !forms::text(filled, name).is_empty();
+    let fields =
+        Person { words, fields, is_new, has_card, drops_card: has("no_card"), had_secrets: has("pin") || has("card") }
+            .render();
     let body = Edit {
         words,
         refusal,
+        to_confirm: None,
         note: String::new(),
         action: PERSON.to_owned(),
         hidden: ("is_new", is_new.to_string()),
@@ -103,16 +127,14 @@ fn draw(page: &Here, is_new: bool, has_card: bool, filled: &Filled, refusal: Opt
     edit::answer(page, &title, PATH, &body, refusal)
 }
 
-pub async fn person(page: Here, asked: Query<Asked>) -> Answer {
-    let is_new = asked.number.is_empty();
-    let (person, has_card) = if is_new {
-        (Value::Null, false)
-    } else {
-        let found = browse::operator(&page.reader, &asked.number).await.map_err(failed)?;
-        let found = found.ok_or_else(|| Refusal::not_found(page.say("person-unknown")))?;
-        (json!({ "number": found.number, "name": found.name, "role": found.role }), found.card_hash.is_some())
-    };
-    draw(&page, is_new, has_card, &forms::fill(&fields(&page.words, is_new), &person), None)
+pub async fn person(page: Manager, asked: Query<Asked>) -> Answer {
+    let fields = fields(&page, asked.number.is_empty(), &Filled::new());
+    if asked.number.is_empty() {
+        return draw(&page, true, false, &forms::fill(&fields, &json!({ "stores": page.visitor.stores.0 })), None);
+    }
+    let (found, _) = staff::find(&page, &asked.number).await?;
+    let found = found.ok_or_else(|| Refusal::not_found(page.say("person-unknown")))?;
+    draw(&page, false, found.card_hash.is_some(), &edit::opened(&fields, &to_form(&found)), None)
 }
 
 /// The part of the form that may be shown again.
@@ -121,35 +143,47 @@ struct Shown {
     number: OperatorNumber,
     name: String,
     role: Role,
+    stores: Vec<StoreId>,
 }
 
-async fn save(page: &Here, filled: &Filled, is_new: bool, there: Option<&Operator>) -> Result<(), Refusal> {
-    let words = &page.words;
-    if forms::text(filled, ACTION) == "remove" {
-        let numbers = vec![OperatorNumber(forms::text(filled, "number").to_owned())];
-        return answered(words, page.change.remove_operators.ask(RemoveOperators { numbers }).await).map(|_| ());
-    }
-    if is_new && let Some(there) = there {
-        let holder = [("number", there.number.0.as_str().into()), ("name", there.name.as_str().into())];
-        return Err(Refusal::against_rules(words.with("person-number-taken", holder)));
-    }
-    let shown = forms::read(words, &fields(words, is_new), filled).map_err(Refusal::against_rules)?;
+fn from_form(words: &Words, fields: &[Field], sent: &Filled) -> Result<NewOperator, Refusal> {
+    let shown = forms::read(words, fields, sent).map_err(Refusal::against_rules)?;
     let shown = serde_json::from_value(Value::Object(shown));
-    let Shown { number, name, role } = shown.map_err(|error| Refusal::failed(error.to_string()))?;
-    let given = |name| Some(forms::text(filled, name).to_owned()).filter(|text| !text.is_empty());
-    let card = if forms::text(filled, "no_card") == "true" { Some(String::new()) } else { given("card") };
-    let operator = NewOperator { number, name, pin: given("pin"), role, card };
-    answered(words, page.change.put_operators.ask(PutOperators { operators: vec![operator] }).await).map(|_| ())
+    let Shown { number, name, role, stores } = shown.map_err(|error| Refusal::bad_request(error.to_string()))?;
+    // No checked store means all of them only in a form that showed the operator's stores.
+    let stores = (!stores.is_empty() || stale::is_stamped(sent)).then_some(stores);
+    let given = |name| Some(forms::text(sent, name).to_owned()).filter(|text| !text.is_empty());
+    let card = if forms::text(sent, "no_card") == "true" { Some(String::new()) } else { given("card") };
+    Ok(NewOperator { number, name, pin: given("pin"), role, card, stores })
 }
 
-pub async fn change(page: Here, form: Form<Filled>) -> Answer {
-    let is_new = forms::text(&form, "is_new") == "true";
-    let there = browse::operator(&page.reader, forms::text(&form, "number")).await.map_err(failed)?;
-    match save(&page, &form, is_new, there.as_ref()).await {
-        Ok(()) => Ok(seen_at(&format!("{PATH}?saved=true"))),
-        Err(refusal) => {
-            let has_card = !is_new && there.is_some_and(|there| there.card_hash.is_some());
-            draw(&page, is_new, has_card, &form, Some(&refusal))
+/// Refuses a number that is taken. Its holder is named only to those who manage them.
+async fn require_free(page: &Manager, number: &str) -> Result<(), Refusal> {
+    let Some(holder) = browse::operator(&page.reader, number).await.map_err(failed)? else { return Ok(()) };
+    Err(Refusal::against_rules(if page.visitor.stores.cover(&holder.stores) {
+        page.words.with("person-number-taken", [("number", number.into()), ("name", holder.name.into())])
+    } else {
+        page.words.with("person-number-in-use", [("number", number.into())])
+    }))
+}
+
+pub async fn change(page: Manager, Form(mut sent): Form<Filled>) -> Answer {
+    let (words, number) = (&page.words, forms::text(&sent, "number").to_owned());
+    let found = staff::find(&page, &number).await;
+    let has_card = !edit::is_new(&sent) && matches!(&found, Ok((Some(Operator { card_hash: Some(_), .. }), _)));
+    let saved = async {
+        if edit::is_new(&sent) {
+            require_free(&page, &number).await?;
         }
-    }
+        let ((stored, version), fields) = (found?, fields(&page, edit::is_new(&sent), &sent));
+        edit::require_fresh(words, &fields, stored.as_ref().map(to_form).as_ref(), &mut sent)?;
+        let edit = if edit::removes(&sent) {
+            RowEdit::RemoveOperator(OperatorNumber(number))
+        } else {
+            staff::put(&page, words, from_form(words, &fields, &sent)?, stored.is_some())?
+        };
+        page.change.edit(words, Some(version), edit).await
+    };
+    let Err(refusal) = saved.await else { return Ok(seen_at(&format!("{PATH}?saved=true"))) };
+    draw(&page, edit::is_new(&sent), has_card, &sent, Some(&refusal))
 }

@@ -5,23 +5,24 @@ pub mod sections;
 use actix_web::web::{Form, Path, Query};
 use askama::Template;
 use domain::ids::StoreId;
+use messages::v1::settings::TILL_SETTINGS;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
 use serde_json::Value;
 use web::address::escaped;
-use web::forms::{self, ACTION, Filled};
+use web::forms::{self, Filled};
 use web::page::Page;
 use web::refusal::Refusal;
-use web::rights::{ChangeCatalogue, Right, ViewCatalogue};
+use web::rights::{ChangeCatalogue, Right, Stores, ViewCatalogue};
 use web::sheet::{Section, Sheet, seen_at};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
-use super::changes::answered;
 use super::edit::{self, Edit};
 use super::{Answer, Catalogue, failed};
 use crate::browse;
-use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
+use crate::publisher::edits::{RowEdit, RowVersion};
+use crate::requests::{PutTillSettings, SettingsKey};
 use crate::sections::{SECTIONS, SectionKind, find};
 
 pub const PATH: &str = "/tills/settings";
@@ -40,6 +41,7 @@ pub async fn index(page: Page<ViewCatalogue, Catalogue>) -> Answer {
             break !at_end;
         }
     };
+    keys.retain(|key| is_visible(&page.visitor.stores, key));
     let mut section = Section::new(words.say("settings-sections"));
     section.note = words.say("settings-note");
     if cut_short {
@@ -47,6 +49,11 @@ pub async fn index(page: Page<ViewCatalogue, Catalogue>) -> Answer {
     }
     section.table = Some(table(words, &keys));
     page.draw_sheet(&words.say("settings-menu"), PATH, &Sheet { sections: vec![section], ..Sheet::default() })
+}
+
+/// Whether the key of a published section is that of the chain or of one of `stores`.
+pub(super) fn is_visible(stores: &Stores, key: &str) -> bool {
+    key.split_once('/').is_none_or(|(_, store)| stores.has(store))
 }
 
 fn table(words: &Words, keys: &[String]) -> Table {
@@ -124,13 +131,15 @@ async fn draw<R>(
     refused: Option<(&Filled, &Refusal)>,
 ) -> Answer {
     let words = &page.words;
+    store.map_or(Ok(()), |store| page.visitor.require_store(store.as_str()))?;
     let (value, whose) = in_force(&page.reader, kind, store).await.map_err(failed)?;
     let fields = sections::fields(words, kind.name);
     let filled = match refused {
         Some((filled, _)) => filled.clone(),
-        None => forms::fill(&fields, &sections::to_form(kind.name, &value)),
+        None => edit::opened(&fields, &sections::to_form(kind.name, &value)),
     };
     let (mut stores, code) = ((page.stores)(), store.map_or("", StoreId::as_str));
+    stores.retain(|store| page.visitor.stores.has(store));
     if !code.is_empty() && !stores.iter().any(|store| store == code) {
         stores.push(code.to_owned());
     }
@@ -147,6 +156,7 @@ async fn draw<R>(
     let edit = Edit {
         words,
         refusal,
+        to_confirm: None,
         note: words.say(note),
         action: address.clone(),
         hidden: ("store", code.to_owned()),
@@ -163,27 +173,30 @@ pub async fn page(page: Page<ViewCatalogue, Catalogue>, section: Path<String>, a
     draw(&page, known(&page.words, &section)?, place(&asked.store)?.as_ref(), asked.saved, None).await
 }
 
-pub async fn save(page: Page<ChangeCatalogue, Catalogue>, section: Path<String>, form: Form<Filled>) -> Answer {
-    let (words, kind) = (&page.words, known(&page.words, &section)?);
-    let store = place(forms::text(&form, "store"))?;
-    let key = SettingsKey { section: kind.name.to_owned(), store: store.clone() };
-    let done = if forms::text(&form, ACTION) == "remove" {
-        answered(words, page.change.remove_till_settings.ask(RemoveTillSettings { key }).await)
+type Editor = Page<ChangeCatalogue, Catalogue>;
+
+async fn change(page: &Editor, kind: SectionKind, store: Option<&StoreId>, sent: &mut Filled) -> Result<(), Refusal> {
+    let (words, fields) = (&page.words, sections::fields(&page.words, kind.name));
+    let key = SettingsKey { section: kind.name.to_owned(), store: store.cloned() };
+    let version = RowVersion::read(&page.reader, TILL_SETTINGS, &key.to_string()).await.map_err(failed)?;
+    let (current, _) = in_force(&page.reader, kind, store).await.map_err(failed)?;
+    edit::require_fresh(words, &fields, Some(&sections::to_form(kind.name, &current)), sent)?;
+    let edit = if edit::removes(sent) {
+        RowEdit::RemoveSettings(key)
     } else {
-        let read = forms::read(words, &sections::fields(words, kind.name), &form);
-        match read.and_then(|read| sections::from_form(words, kind.name, read)) {
-            Ok(value) => {
-                let put = PutTillSettings { key, json: value.to_string() };
-                answered(words, page.change.put_till_settings.ask(put).await)
-            }
-            Err(sentence) => Err(Refusal::against_rules(sentence)),
-        }
+        let value = forms::read(words, &fields, sent).and_then(|read| sections::from_form(words, kind.name, read));
+        RowEdit::PutSettings(PutTillSettings { key, json: value.map_err(Refusal::against_rules)?.to_string() })
     };
-    match done {
-        Ok(_) => {
+    page.change.edit(words, Some(version), edit).await.map(|_| ())
+}
+
+pub async fn save(page: Editor, section: Path<String>, Form(mut sent): Form<Filled>) -> Answer {
+    let (kind, store) = (known(&page.words, &section)?, place(forms::text(&sent, "store"))?);
+    match change(&page, kind, store.as_ref(), &mut sent).await {
+        Ok(()) => {
             let store = store.map(|store| escaped(store.as_str())).unwrap_or_default();
             Ok(seen_at(&format!("{PATH}/{}?store={store}&saved=true", kind.name)))
         }
-        Err(refusal) => draw(&page, kind, store.as_ref(), false, Some((&form, &refusal))).await,
+        Err(refusal) => draw(&page, kind, store.as_ref(), false, Some((&sent, &refusal))).await,
     }
 }

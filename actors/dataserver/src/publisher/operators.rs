@@ -67,7 +67,10 @@ impl CataloguePublisher {
 }
 
 /// Replace the PIN and card by hashes. An unchanged PIN keeps its old hash, so the row is not published again.
-fn hashed(new: NewOperator, old: Option<Operator>) -> Result<Operator, PublishError> {
+pub(crate) fn hashed(new: NewOperator, old: Option<Operator>) -> Result<Operator, PublishError> {
+    let mut stores = new.stores.or_else(|| old.as_ref().map(|old| old.stores.clone())).unwrap_or_default();
+    stores.sort();
+    stores.dedup();
     let (old_hash, old_card) = old.map(|old| (old.pin_hash, old.card_hash)).unzip();
     let pin_hash = match (new.pin, old_hash) {
         (Some(pin), Some(old_hash)) if pin::verify(&pin, &old_hash) => old_hash,
@@ -80,5 +83,5 @@ fn hashed(new: NewOperator, old: Option<Operator>) -> Result<Operator, PublishEr
         Some("") => None,
         Some(card) => Some(pin::card_hash(card)),
     };
-    Ok(Operator { number: new.number, name: new.name, pin_hash, role: new.role, card_hash })
+    Ok(Operator { number: new.number, name: new.name, pin_hash, role: new.role, card_hash, stores })
 }

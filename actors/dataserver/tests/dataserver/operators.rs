@@ -1,5 +1,6 @@
 //! People at the tills.
 
+use dataserver::publisher::edits::{EditRow, RowEdit, RowVersion};
 use dataserver::requests::{NewOperator, PutOperators, RemoveOperators};
 use dataserver::{browse, pin};
 use domain::ids::OperatorNumber;
@@ -19,6 +20,7 @@ async fn an_operator_has_a_hash_and_no_pin() {
                 pin: pin.map(str::to_owned),
                 role,
                 card: None,
+                stores: None,
             }],
         };
         assert_eq!(
@@ -50,6 +52,7 @@ fn with_card(number: &str, card: Option<&str>) -> NewOperator {
         pin: Some("1234".to_owned()),
         role: Role::Cashier,
         card: card.map(str::to_owned),
+        stores: None,
     }
 }
 
@@ -80,6 +83,22 @@ async fn a_card_is_hashed_and_belongs_to_one_person() {
         assert_eq!(browse::operator(&hq.database.reader, "7").await.unwrap().unwrap().card_hash, None);
         let shown = format!("{:?}", with_card("8", Some(secret)));
         assert!(!shown.contains(secret) && !shown.contains("1234"), "{shown}");
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn of_two_edits_of_one_version_only_the_first_is_published() {
+    at_hq(async |hq| {
+        let version = async || Some(RowVersion::read(&hq.database.reader, OPERATORS, "7").await.unwrap());
+        let put = |expected, card| EditRow { expected, edit: RowEdit::PutOperator(with_card("7", Some(card))) };
+        for (first, second) in [("CARD-1", "CARD-2"), ("CARD-3", "CARD-4")] {
+            let read = version().await;
+            assert!(hq.ask(put(read.clone(), first)).await.unwrap().is_some());
+            assert_eq!(hq.ask(put(read, second)).await, Ok(None));
+            let stored = browse::operator(&hq.database.reader, "7").await.unwrap().unwrap();
+            assert_eq!(stored.card_hash, Some(pin::card_hash(first)));
+        }
     })
     .await;
 }

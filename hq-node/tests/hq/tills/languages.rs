@@ -70,8 +70,8 @@ async fn wrong_files() {
     let office = Office::open().await;
     let ask = signed_in(&office, Role::HqAdmin).await;
     let upload = |path: &str, file: &'static str| ask(Method::POST, path).body(file);
-    let no_column = ["items.csv:1 vat: в первой строке нет", "items.csv:1 vat: у першому рядку немає"];
-    answers(upload("/catalogue/import", "code,name,price\n"), StatusCode::UNPROCESSABLE_ENTITY, no_column).await;
+    let no_column = ["items.csv:1 code: "; 2];
+    answers(upload("/catalogue/import", "price,vat\n"), StatusCode::UNPROCESSABLE_ENTITY, no_column).await;
 
     let by_api = upload("/api/v1/items/import", "code,name,price,vat\nA,,1,22\n");
     answers(by_api, StatusCode::UNPROCESSABLE_ENTITY, [r#""bad":["items.csv:2 name: it is empty"]"#; 2]).await;

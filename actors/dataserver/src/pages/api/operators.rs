@@ -2,34 +2,36 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::{Json, Path, Query};
-use domain::ids::OperatorNumber;
+use domain::ids::{OperatorNumber, StoreId};
 use messages::v1::catalogue::{Operator, Role};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use web::page::Page;
 use web::refusal::Refusal;
-use web::rights::ChangePeople;
 
-use super::{Answer, Asked, Catalogue, english, failed, published};
+use super::{Answer, Asked, NoQuery, english};
 use crate::browse;
-use crate::requests::{NewOperator, PutOperators, RemoveOperators};
+use crate::pages::staff::{self, Manager};
+use crate::publisher::edits::{RowEdit, RowVersion};
+use crate::requests::NewOperator;
 
 fn shown(operator: &Operator) -> Value {
-    json!({
+    let mut shown = json!({
         "number": operator.number, "name": operator.name, "role": operator.role, "has_card": operator.card_hash.is_some(),
-    })
+    });
+    if !operator.stores.is_empty() {
+        shown["stores"] = json!(operator.stores);
+    }
+    shown
 }
 
-pub async fn list(page: Page<ChangePeople, Catalogue>, asked: Query<Asked>) -> Answer {
-    let after = Some(asked.after.as_str()).filter(|after| !after.is_empty());
-    let found = browse::operators(&page.reader, after, browse::PAGE_ROWS_MAX).await.map_err(failed)?;
-    let next = found.last().filter(|_| found.len() == browse::PAGE_ROWS_MAX).map(|last| last.number.clone());
+pub async fn list(page: Manager, asked: Query<Asked>) -> Answer {
+    let (found, next) = staff::list(&page, &asked.after, browse::PAGE_ROWS_MAX).await.map_err(Refusal::as_json)?;
     let operators: Vec<Value> = found.iter().map(shown).collect();
     Ok(HttpResponse::Ok().json(json!({ "operators": operators, "next_after": next })))
 }
 
-pub async fn show(page: Page<ChangePeople, Catalogue>, number: Path<String>) -> Answer {
-    let found = browse::operator(&page.reader, &number).await.map_err(failed)?;
+pub async fn show(page: Manager, number: Path<String>, _: NoQuery) -> Answer {
+    let (found, _) = staff::find(&page, &number).await.map_err(Refusal::as_json)?;
     let operator = found.ok_or_else(|| Refusal::not_found(english().say("person-unknown")).as_json())?;
     Ok(HttpResponse::Ok().json(shown(&operator)))
 }
@@ -44,15 +46,27 @@ pub struct Body {
     /// If omitted, the card is kept; if empty, it is removed.
     #[serde(default)]
     card: Option<String>,
+    /// Empty: every store. If omitted, they are kept; a new operator gets the caller's.
+    #[serde(default)]
+    stores: Option<Vec<StoreId>>,
 }
 
-pub async fn put(page: Page<ChangePeople, Catalogue>, number: Path<String>, body: Json<Body>) -> Answer {
-    let Body { name, pin, role, card } = body.into_inner();
-    let operator = NewOperator { number: OperatorNumber(number.into_inner()), name, pin, role, card };
-    published(page.change.put_operators.ask(PutOperators { operators: vec![operator] }).await)
+async fn publish(page: &Manager, version: RowVersion, edit: RowEdit) -> Answer {
+    // Only a store-bound caller's permission depends on the row that was read.
+    let expected = (!page.visitor.stores.is_all()).then_some(version);
+    let done = page.change.edit(&english(), expected, edit).await.map_err(Refusal::as_json)?;
+    Ok(HttpResponse::Ok().json(done))
 }
 
-pub async fn remove(page: Page<ChangePeople, Catalogue>, number: Path<String>) -> Answer {
-    let numbers = vec![OperatorNumber(number.into_inner())];
-    published(page.change.remove_operators.ask(RemoveOperators { numbers }).await)
+pub async fn put(page: Manager, number: Path<String>, body: Json<Body>, _: NoQuery) -> Answer {
+    let (stored, version) = staff::find(&page, &number).await.map_err(Refusal::as_json)?;
+    let Body { name, pin, role, card, stores } = body.into_inner();
+    let operator = NewOperator { number: OperatorNumber(number.into_inner()), name, pin, role, card, stores };
+    let edit = staff::put(&page, &english(), operator, stored.is_some()).map_err(Refusal::as_json)?;
+    publish(&page, version, edit).await
+}
+
+pub async fn remove(page: Manager, number: Path<String>, _: NoQuery) -> Answer {
+    let (_, version) = staff::find(&page, &number).await.map_err(Refusal::as_json)?;
+    publish(&page, version, RowEdit::RemoveOperator(OperatorNumber(number.into_inner()))).await
 }

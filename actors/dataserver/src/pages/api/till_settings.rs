@@ -1,7 +1,7 @@
 //! The REST API for till settings, by section, for the chain or one store.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Path, Query};
+use actix_web::web::{Bytes, Path, Query};
 use domain::ids::StoreId;
 use serde::Deserialize;
 use serde_json::json;
@@ -9,9 +9,9 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
-use super::{Answer, Asked, Catalogue, failed, published};
+use super::{Answer, Asked, Catalogue, NoQuery, failed, published};
 use crate::browse;
-use crate::pages::till_settings::in_force;
+use crate::pages::till_settings::{in_force, is_visible};
 use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
 use crate::sections::{SectionKind, find};
 
@@ -36,23 +36,28 @@ fn key(place: &Place) -> Result<SettingsKey, Refusal> {
 /// The keys of published sections.
 pub async fn list(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> Answer {
     let after = Some(asked.after.as_str()).filter(|after| !after.is_empty());
-    let keys = browse::till_settings(&page.reader, after, browse::PAGE_ROWS_MAX).await.map_err(failed)?;
+    let mut keys = browse::till_settings(&page.reader, after, browse::PAGE_ROWS_MAX).await.map_err(failed)?;
     let next = keys.last().filter(|_| keys.len() == browse::PAGE_ROWS_MAX).cloned();
+    keys.retain(|key| is_visible(&page.visitor.stores, key));
     Ok(HttpResponse::Ok().json(json!({ "keys": keys, "next_after": next })))
 }
 
 /// The effective section: the store's, else the chain's, else the built-in one. It can be PUT back unchanged.
-pub async fn show(page: Page<ViewCatalogue, Catalogue>, place: Path<Place>) -> Answer {
+pub async fn show(page: Page<ViewCatalogue, Catalogue>, place: Path<Place>, _: NoQuery) -> Answer {
     let (kind, store) = parsed(&place)?;
+    if let Some(store) = &store {
+        page.visitor.require_store(store.as_str()).map_err(Refusal::as_json)?;
+    }
     let (value, _) = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;
     Ok(HttpResponse::Ok().json(value))
 }
 
-pub async fn put(page: Page<ChangeCatalogue, Catalogue>, place: Path<Place>, json: String) -> Answer {
+pub async fn put(page: Page<ChangeCatalogue, Catalogue>, place: Path<Place>, body: Bytes, _: NoQuery) -> Answer {
+    let json = sheets::text::decode(&body[..]).map_err(|error| Refusal::bad_request(format!("{error}.")).as_json())?;
     let put = PutTillSettings { key: key(&place)?, json };
     published(page.change.put_till_settings.ask(put).await)
 }
 
-pub async fn remove(page: Page<ChangeCatalogue, Catalogue>, place: Path<Place>) -> Answer {
+pub async fn remove(page: Page<ChangeCatalogue, Catalogue>, place: Path<Place>, _: NoQuery) -> Answer {
     published(page.change.remove_till_settings.ask(RemoveTillSettings { key: key(&place)? }).await)
 }

@@ -1,0 +1,13 @@
+edit-removed = Not saved. This record was removed after you opened the form. Save again to add it back.
+edit-collided = Not saved. Somebody else changed this at the same moment. Try again.
+edit-price-zero = Not saved yet. At a price of { $new } the item is free. Is that right?
+edit-price-jump = Not saved yet. The price changes from { $old } to { $new }. Is that right?
+edit-price-confirm = Yes, save this price
+person-stores = Stores
+person-stores-all = All stores
+person-stores-none-is-all = If none is checked, the cashier may sign on in every store.
+person-number-in-use = The number { $number } is already in use.
+person-pin-rule = At least 4 digits.
+person-secrets-again = Enter the PIN or the card again: they are never shown on a page.
+bad-pin = use digits only, at least { $min }
+bad-operator-number = use digits and letters without spaces; “-”, “_” or “.” may stand between them

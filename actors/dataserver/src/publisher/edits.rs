@@ -1,0 +1,71 @@
+//! Changes of one row that are carried out only if the row is still as their sender read it.
+
+use actix::Message;
+use domain::ids::{ItemCode, OperatorNumber};
+use messages::v1::catalogue::Item;
+use migrations::entity::dataset_row::Entity;
+use runtime::actor::{Handle, Scope};
+use sea_orm::{DatabaseConnection, DbErr, EntityTrait};
+
+use super::{CataloguePublisher, not_stored};
+use crate::requests::{
+    NewOperator, PublishError, Published, PutItems, PutOperators, PutTillSettings, RemoveItems, RemoveOperators,
+    RemoveTillSettings, SettingsKey,
+};
+
+/// A row's version at one moment. Read it before the row itself, so that a change between the two reads is noticed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RowVersion {
+    dataset: &'static str,
+    key: String,
+    /// `None` if the row never existed.
+    version: Option<i64>,
+}
+
+impl RowVersion {
+    pub async fn read(reader: &DatabaseConnection, dataset: &'static str, key: &str) -> Result<RowVersion, DbErr> {
+        let row = Entity::find_by_id((dataset.to_owned(), key.to_owned())).one(reader).await?;
+        Ok(RowVersion { dataset, key: key.to_owned(), version: row.map(|row| row.version) })
+    }
+}
+
+#[derive(Clone, Debug)]
+pub enum RowEdit {
+    PutItem(Box<Item>),
+    RemoveItem(ItemCode),
+    PutOperator(NewOperator),
+    RemoveOperator(OperatorNumber),
+    PutSettings(PutTillSettings),
+    RemoveSettings(SettingsKey),
+}
+
+/// Change one row, provided that it still has the version `expected`, if one is given.
+///
+/// Sender: console, REST. Answer: what changed; `None` if somebody else was first, and nothing was done.
+/// Repeat: yes.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "Result<Option<Published>, PublishError>")]
+pub struct EditRow {
+    pub expected: Option<RowVersion>,
+    pub edit: RowEdit,
+}
+
+impl Handle<EditRow> for CataloguePublisher {
+    async fn handle(&mut self, message: EditRow, scope: &Scope<Self>) -> Result<Option<Published>, PublishError> {
+        if let Some(expected) = message.expected {
+            let current = RowVersion::read(&self.ports.database.reader, expected.dataset, &expected.key).await;
+            if current.map_err(not_stored)? != expected {
+                return Ok(None);
+            }
+        }
+        let published = match message.edit {
+            RowEdit::PutItem(item) => self.handle(PutItems { items: vec![*item] }, scope).await,
+            RowEdit::RemoveItem(code) => self.handle(RemoveItems { codes: vec![code] }, scope).await,
+            RowEdit::PutOperator(operator) => self.handle(PutOperators { operators: vec![operator] }, scope).await,
+            RowEdit::RemoveOperator(number) => self.handle(RemoveOperators { numbers: vec![number] }, scope).await,
+            RowEdit::PutSettings(put) => self.handle(put, scope).await,
+            RowEdit::RemoveSettings(key) => self.handle(RemoveTillSettings { key }, scope).await,
+        };
+        published.map(Some)
+    }
+}

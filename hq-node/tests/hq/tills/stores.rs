@@ -1,0 +1,172 @@
+//! Users and tokens that are bound to stores see and change nothing of the other stores.
+
+use std::time::Duration;
+
+use domain::ids::{OperatorNumber, StoreId, TillId};
+use domain::money::Money;
+use expect_test::expect;
+use messages::v1::document::{Document, ShiftOpened};
+use migrations::entity::incident;
+use reqwest::header::{CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
+use reqwest::{Method, RequestBuilder};
+use runtime::clock::Clock;
+use sea_orm::{EntityTrait, IntoActiveModel};
+use serde_json::{Value, json};
+use web::rights::{Role, Stores};
+
+use super::{NORTH_TOKEN, Office, command, encoded};
+use crate::pages::{apply, sell};
+
+const FORM: &str = "application/x-www-form-urlencoded";
+
+/// Makes the requests of North's administrator, who has signed in.
+async fn of_north(office: &Office) -> impl Fn(Method, &str) -> RequestBuilder + use<> {
+    let (database, north) = (office.node.database(), Stores(vec![StoreId::new("North").unwrap()]));
+    backoffice::sign_in::put_for(database, "nina", Role::StoreAdmin, &north, "a-long-password").await.unwrap();
+    let (browser, at) = (office.browser.clone(), office.node.pages_url());
+    let ask = move |method, path: &str| browser.request(method, format!("{at}{path}")).header(ORIGIN, &at);
+    let form = ask(Method::POST, "/sign-in").header(CONTENT_TYPE, FORM).body("name=nina&password=a-long-password");
+    let answer = form.send().await.unwrap();
+    let session = answer.headers()[SET_COOKIE].to_str().unwrap().split(';').next().unwrap().to_owned();
+    move |method, path| ask(method, path).header(COOKIE, &session)
+}
+
+async fn answer(request: RequestBuilder) -> (u16, String) {
+    let answer = request.send().await.unwrap();
+    (answer.status().as_u16(), answer.text().await.unwrap())
+}
+
+/// The events of a live feed, up to one that has `wanted`.
+async fn feed_until(request: RequestBuilder, wanted: &str) -> String {
+    let (mut feed, mut seen) = (request.timeout(Duration::from_secs(20)).send().await.unwrap(), String::new());
+    while !(seen.contains(wanted) && seen.ends_with("\n\n")) {
+        seen.push_str(&String::from_utf8_lossy(&feed.chunk().await.unwrap().unwrap()));
+    }
+    seen
+}
+
+/// The store gets a shift, a sale, an incident and settings of its own.
+async fn trade(office: &Office, code: &str, price: &str) {
+    let (store, at, operator) = (StoreId::new(code).unwrap(), Clock::system().now(), OperatorNumber("7".to_owned()));
+    let (till, business_day, float) = (TillId(1), at.date_naive(), Money::ZERO);
+    let opened = ShiftOpened { store, till, shift: 1, business_day, at, operator, float };
+    apply(&office.node, code, 1, &Document::ShiftOpened(opened)).await;
+    sell(&office.node, code, at, 2, price).await;
+    let (id, store, kind) = (uuid::Uuid::now_v7(), code.to_owned(), "test".to_owned());
+    let incident = incident::Model { id, at_ms: 1, store, till: 1, kind, text: String::new() }.into_active_model();
+    incident::Entity::insert(incident).exec_without_returning(&office.node.database().writer).await.unwrap();
+    office.json(Method::PUT, &format!("/api/v1/till-settings/cash/{code}"), json!({})).await;
+}
+
+#[actix_web::test]
+async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
+    let office = Office::open().await;
+    let mut open = String::new();
+    for route in office.node.site().routes().iter().filter(|route| route.right.is_some()) {
+        let path: Vec<&str> = route.path.split('/').map(|part| if part.contains('{') { "x" } else { part }).collect();
+        let request = office.browser.request(route.method.parse().unwrap(), office.node.pages_url() + &path.join("/"));
+        let answer = request.bearer_auth(NORTH_TOKEN).send().await.unwrap();
+        if answer.status() == 403 {
+            assert!(answer.text().await.unwrap().contains("OS-1006"), "{}", route.path);
+        } else {
+            open += &format!("{} {}\n", route.method, route.path);
+        }
+    }
+    expect![[r#""#]].assert_eq(&open);
+    let (_, page) = answer(office.browser.get(office.node.pages_url() + "/catalogue").bearer_auth(NORTH_TOKEN)).await;
+    let links = ["/sales", "/accounts", "/ops", "/catalogue/edit"].map(|path| page.contains(&format!("\"{path}\"")));
+    assert_eq!(links, [true, false, false, false]);
+    office.node.shutdown().await;
+}
+
+#[actix_web::test]
+async fn pages_feeds_exports_and_rest_show_only_the_visitors_stores() {
+    let office = Office::open().await;
+    trade(&office, "North", "111.11").await;
+    trade(&office, "South", "777.77").await;
+    let ask = of_north(&office).await;
+    // A store administrator who is not bound has the whole chain.
+    feed_until(office.ask_as(Role::StoreAdmin, Method::GET, "/live/overview"), "888.88").await;
+    let is_private = |text: &str| ["South", "777.77", "888.88"].iter().all(|other| !text.contains(other));
+    for path in ["/live/overview", "/live/stores"] {
+        let events = feed_until(ask(Method::GET, path), "111.11").await;
+        assert!(is_private(&events), "{path}: {events}");
+    }
+    let pages = "/ /stores /incidents /sales /sales/export?by=store /api/v1/reports/shifts /tills/settings \
+        /tills/settings/cash /api/v1/till-settings";
+    for path in pages.split(' ') {
+        let (_, text) = answer(ask(Method::GET, path)).await;
+        assert!(text.contains("North") && is_private(&text), "{path}: {text}");
+        assert!(!is_private(&office.get(path).await.1), "{path}");
+    }
+    let mut closed = vec!["/tills/settings/cash?store=South".to_owned(), "/api/v1/till-settings/cash/South".to_owned()];
+    for report in backoffice::reports::all() {
+        for by in report.by.iter().chain(&[""]) {
+            for address in ["/reports/*?", "/reports/*/export?format=csv&", "/api/v1/reports/*?"] {
+                let path = format!("{}by={by}", address.replace('*', report.name));
+                let (status, text) = answer(ask(Method::GET, &path)).await;
+                assert!(status == 200 && is_private(&text), "{path}: {text}");
+                closed.push(path + "&store=South");
+            }
+        }
+    }
+    for path in closed.iter().map(String::as_str).chain(["/sales?store=South", "/sales/export?store=%25"]) {
+        let (status, text) = answer(ask(Method::GET, path)).await;
+        assert!(status == 403 && !text.contains("777.77"), "{path}: {text}");
+    }
+    office.node.shutdown().await;
+}
+
+#[actix_web::test]
+async fn nobody_gives_a_cashier_more_stores_than_they_have() {
+    let office = Office::open().await;
+    let ask = of_north(&office).await;
+    let person =
+        |name: &str, stores: &Value| json!({"name": name, "role": "store_admin", "pin": "2468", "stores": stores});
+    let post = async |fields: &[(&str, &str)]| {
+        let fields = [fields, &[("name", "Own"), ("role", "store_admin"), ("pin", "1357")]].concat();
+        answer(ask(Method::POST, "/tills/people/person").header(CONTENT_TYPE, FORM).body(encoded(&fields))).await
+    };
+    assert_eq!(answer(ask(Method::PUT, "/api/v1/operators/8").json(&person("Own", &json!(null)))).await.0, 200);
+    assert_eq!(post(&[("is_new", "true"), ("number", "9")]).await.0, 303);
+    assert_eq!(post(&[("number", "9"), ("stores", "South")]).await.0, 403);
+
+    for (number, stores) in [("1", json!([])), ("2", json!(["South"])), ("3", json!(["North", "South"]))] {
+        let path = format!("/api/v1/operators/{number}");
+        assert_eq!(office.json(Method::PUT, &path, person("Stranger", &stores)).await.0, 200);
+        for request in [
+            ask(Method::PUT, "/api/v1/operators/7").json(&person("New", &stores)),
+            ask(Method::PUT, "/api/v1/operators/8").json(&person("Own", &stores)),
+            ask(Method::PUT, &path).json(&person("Own", &json!(["North"]))),
+            ask(Method::GET, &path),
+            ask(Method::DELETE, &path),
+            ask(Method::GET, &format!("/tills/people/person?number={number}")),
+        ] {
+            assert_eq!(answer(request).await.0, 403, "{stores}");
+        }
+        for (field, expected) in [(("do", "save"), 403), (("do", "remove"), 403), (("is_new", "true"), 422)] {
+            let (status, page) = post(&[("number", number), field]).await;
+            assert!(status == expected && !page.contains("Stranger"), "{status} {page}");
+        }
+    }
+    let listed: Value = ask(Method::GET, "/api/v1/operators").send().await.unwrap().json().await.unwrap();
+    let own = |n| json!({"number": n, "name": "Own", "role": "store_admin", "has_card": false, "stores": ["North"]});
+    assert_eq!(listed["operators"], json!([own("8"), own("9")]));
+    assert!(!answer(ask(Method::GET, "/tills/people")).await.1.contains("Stranger"));
+    office.node.shutdown().await;
+}
+
+#[test]
+fn commands_keep_a_persons_stores_unless_told_otherwise() {
+    let folder = tempfile::tempdir().unwrap();
+    let run = |line: &str| command(folder.path(), &line.split_whitespace().collect::<Vec<_>>()).1;
+    for (flags, user, operator) in
+        [("--store N --store S", " of N, S", "  N  S"), ("", " of N, S", "  N  S"), ("--all-stores", "", "")]
+    {
+        run(&format!("user add nina --role store_admin {flags}"));
+        assert_eq!(run("user list"), format!("nina  store_admin{user}\n"));
+        run(&format!("operator put 7 --name Anna --role cashier --pin 2468 {flags}"));
+        assert_eq!(run("operator list"), format!("7  Anna  cashier{operator}\n"));
+    }
+    assert!(run("user add olga --role store_admin").contains("olga administers ALL stores"));
+}
