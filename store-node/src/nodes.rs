@@ -22,6 +22,7 @@ use link::transport::{Accept, Dial, websocket};
 use link::trust::authority::Authority;
 use link::trust::credentials::Credentials;
 use link::{enrolment, trust, uplink};
+use messages::v1::catalogue::Item;
 use messages::v1::settings::Section;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
@@ -37,7 +38,7 @@ use runtime::node::Node;
 use runtime::reference::ActorRef;
 use scales::keeper::ScaleSettings;
 use scales::shop::ShopNow;
-use till::catalogue::Catalogue;
+use till::catalogue::{Catalogue, Found};
 use till::{Counter, DeviceFactory, ShowTill, TillSettings};
 use tokio::sync::watch;
 use web::doors::Doors;
@@ -135,13 +136,32 @@ fn fitted(options: ScreenOptions, store: &StoreId, catalogue: &Catalogue, counte
         }
         .boxed()
     });
+    let goods = catalogue.clone();
+    let look_up: Finder = Arc::new(move |code: String| {
+        let goods = goods.clone();
+        async move {
+            let found = goods.find(&code).await;
+            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be read")).map_or(Vec::new(), items)
+        }
+        .boxed()
+    });
     ScreenOptions {
+        look_up: Some(look_up),
+        limits: section(store, catalogue),
         cancel: counter.cancel.clone(),
         finder: Some(finder),
         bindings: section(store, catalogue),
         quick_keys: section(store, catalogue),
         cash: section(store, catalogue),
         ..options
+    }
+}
+
+/// The items that a code means.
+fn items(found: Found) -> Vec<Item> {
+    match found {
+        Found::Several(all) => all.iter().filter_map(Found::item).cloned().collect(),
+        one => one.item().cloned().into_iter().collect(),
     }
 }
 

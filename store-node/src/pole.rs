@@ -58,6 +58,11 @@ pub fn lines(view: &TillView) -> [String; 2] {
     if let Some(work) = &view.terminal {
         return [spread("CARD", &work.amount.to_string()), String::new()];
     }
+    if let Some(exchange) = &view.exchange {
+        let last =
+            if exchange.refund.is_positive() { total("REFUND", exchange.refund) } else { total("DUE", view.due) };
+        return [total("TOTAL", view.total), last];
+    }
     let paid = !view.tenders.is_empty();
     match (view.lines.iter().find(|line| Some(line.line) == view.last_line), view.change) {
         _ if view.mode == TillMode::Paying && paid => [total("TOTAL", view.total), total("DUE", view.due)],

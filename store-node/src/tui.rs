@@ -11,6 +11,9 @@
 //! - UI-3 Drawing is a pure function of the view-model; every screen looks the same in a test and in a shop.
 //! - UI-4 A refusal is dismissed only by Esc, or by a typed correction that the till accepts.
 //! - UI-5 While a payment terminal is busy, all keys are ignored except Esc, which at once asks it to stop.
+//! - UI-6 A barcode is told by its length, its check digit and the catalogue, not only by its speed: its digits never
+//!   become an amount or a quantity.
+//! - UI-7 A key that repeats within 300 ms takes no payment and answers no question.
 //!
 //! Must never: compute a price, a total or a right. The till's view gives the state; its answers say what is allowed.
 

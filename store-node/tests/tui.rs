@@ -4,6 +4,8 @@
 
 #[path = "tui/accounts.rs"]
 mod accounts;
+#[path = "tui/barcodes.rs"]
+mod barcodes;
 #[path = "tui/fixture.rs"]
 mod fixture;
 #[path = "tui/frames.rs"]
@@ -18,6 +20,8 @@ mod layout;
 mod lists;
 #[path = "tui/live.rs"]
 mod live;
+#[path = "tui/mistakes.rs"]
+mod mistakes;
 #[path = "tui/pages.rs"]
 mod pages;
 #[path = "tui/pole.rs"]

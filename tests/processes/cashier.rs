@@ -1,10 +1,12 @@
 //! A cashier's day at a real terminal: separate programs, keys as bytes, and the screen read back.
 
+mod day;
 mod goods;
 mod payment;
 mod rights;
 mod rules;
 mod shift;
+mod strokes;
 
 use domain::ids::TillId;
 
@@ -70,7 +72,7 @@ impl Desk {
     /// Pavel approves `right`.
     async fn approve(&mut self, right: &str) {
         self.till.shows("A supervisor must allow this").await;
-        self.till.shows(&format!("Missing right: {right}.")).await;
+        self.till.shows(&format!("To approve: {right}")).await;
         for field in ["2\r", "2222\r", "seen\r"] {
             self.till.press(field).await;
         }
@@ -174,5 +176,34 @@ fn retail_s42_s49_s66_a_shift_from_its_float_to_its_count() {
         shop.hq_has(8).await;
         desk.leave(&shop).await;
         other.leave(&shop).await;
+    });
+}
+
+#[test]
+fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language() {
+    in_system(async {
+        let shop = Shop::new();
+        let _running = shop.start().await;
+        day::settings(&shop).await;
+        let work = async |till, language| {
+            let counter = Counter { language, ..shop.counter_with_card(TillId(till)).await };
+            let mut day = day::Day::begin(&shop, counter).await;
+            day.slow_barcodes_and_wrong_numbers().await;
+            day.a_return_and_an_exchange().await;
+            day.a_badge_approves_and_cash_is_corrected_to_card().await;
+            day.a_lost_answer_is_parked_and_settled_by_the_slip().await;
+            day.end().await;
+        };
+        tokio::join!(work(1, "en"), work(2, "ru"), work(3, "uk"));
+    });
+}
+
+#[test]
+fn usual_receipts_take_two_to_six_keys() {
+    in_system(async {
+        let shop = Shop::new();
+        let _running = shop.start().await;
+        day::settings(&shop).await;
+        strokes::usual_receipts(&mut Desk::open(&shop, 1).await).await;
     });
 }

@@ -12,7 +12,7 @@ use super::PATIENCE;
 use super::program::binary;
 
 /// The smallest screen that a till supports.
-const SIZE: PtySize = PtySize { rows: 25, cols: 80, pixel_width: 0, pixel_height: 0 };
+const SIZE: PtySize = PtySize { rows: 24, cols: 80, pixel_width: 0, pixel_height: 0 };
 /// Shown next to every refusal.
 const REFUSED: &str = "Esc = understood";
 /// No hand is faster: earlier keys are taken for key bounce or a scanner.
@@ -35,8 +35,8 @@ pub(crate) const UNKNOWN: &str = "4600000000992";
 pub(crate) const ESC: &str = "\x1b";
 pub(crate) const UP: &str = "\x1b[A";
 pub(crate) const DOWN: &str = "\x1b[B";
-/// Keys of tenders in the payment.
-pub(crate) const CASH: &str = "+";
+/// Keys of tenders in the payment. Cash is F12, because a second `+` would have to wait.
+pub(crate) const CASH: &str = "\x1b[24~";
 pub(crate) const CARD: &str = F2;
 
 pub(crate) const F2: &str = "\x1bOQ";
@@ -70,6 +70,8 @@ pub(crate) struct Terminal {
     /// Closed when the process ends.
     shown: watch::Receiver<Shown>,
     pressed: Option<Instant>,
+    /// How many keys and scans were sent.
+    pub(crate) strokes: usize,
     _terminal: Box<dyn MasterPty + Send>,
 }
 
@@ -93,7 +95,7 @@ impl Terminal {
                 show.send_replace(Shown::of(parser.screen().contents()));
             }
         });
-        Terminal { child, keys, shown, pressed: None, _terminal: pair.master }
+        Terminal { child, keys, shown, pressed: None, strokes: 0, _terminal: pair.master }
     }
 
     /// Send keys as one stroke, or as the burst of a scanner, at human speed after the previous one.
@@ -101,6 +103,7 @@ impl Terminal {
         if let Some(before) = self.pressed {
             sleep_until(before + PACE).await;
         }
+        self.strokes += 1;
         // A dead till takes no keys; the caller notices when waiting for the answer.
         self.keys.write_all(keys.as_bytes()).and_then(|()| self.keys.flush()).ok();
         self.pressed = Some(Instant::now());
@@ -193,7 +196,11 @@ impl Terminal {
 
     /// Wait for a refusal with `text`, read it and dismiss it.
     pub(crate) async fn refuses(&mut self, text: &str) {
-        let refused = |words: &str| words.lines().any(|row| row.contains(text) && row.contains(REFUSED)).then_some(());
+        let refused = |words: &str| {
+            // A long reason is in a box above its line.
+            let says = |row: &str| row.contains(text) || (row.contains("! ▴") && words.contains(text));
+            words.lines().any(|row| row.contains(REFUSED) && says(row)).then_some(())
+        };
         assert!(self.look(&format!("the refusal {text}"), refused).await.is_some(), "the till ended");
         self.press(ESC).await;
         self.hides(REFUSED).await;

@@ -6,7 +6,7 @@ nobody = signed off
 shift-number = shift { $n }
 shift-none = no shift
 receipt-number = receipt { $n }
-too-small = This window is too small for the till: make it at least 80 columns wide and 25 lines high.
+too-small = This window is too small for the till: make it at least 80 columns wide and 24 lines high.
 
 ## Modes
 mode-sale = SALE
@@ -20,6 +20,7 @@ mode-terminal = TERMINAL AT WORK
 mode-locked = LOCKED
 mode-expired = OVER 24 HOURS
 mode-stopped = DOES NOT START
+mode-exchange = EXCHANGE
 
 ## Receipt
 column-number = No
@@ -38,6 +39,13 @@ lines = { $n ->
     [one] { $n } line
    *[other] { $n } lines
 }
+pieces = { $n ->
+    [one] { $n } piece
+   *[other] { $n } pieces
+}
+thousands = { $n } thousand
+millions = { $n } million
+billions = { $n } billion
 change-before = last change
 customer = card
 parked = parked: { $n }
@@ -49,10 +57,13 @@ item-barcode = Barcode
 to-pay = TO PAY
 to-give-back = TO GIVE BACK
 given = GIVEN
-given-small = given
 change = CHANGE
 still-to-pay = STILL TO PAY
 closed = RECEIPT { $n } CLOSED
+paid-by = paid:
+refunded-by = refunded:
+taken-back = taken back
+gift-left = left on { $card }: { $amount }
 tender-cash = cash
 tender-card = card
 tender-gift = gift card
@@ -61,13 +72,16 @@ tender-points = points
 in-cash = in cash
 points-earned = points earned
 points-taken-back = points taken back
+points-now = points now
 tender-qr = QR code
 tender-prepaid = prepaid
+tender-exchange = exchange
 
 ## Status
 light-fiscal = fiscal
 light-server = server
 light-terminal = terminal
+light-none = none
 unsent = { $n } unsent
 unsent-none = all sent
 disk = disk { $percent } %
@@ -81,8 +95,8 @@ reason-offline = does not answer
 reason-no-answer = does not answer
 reason-cover-open = cover is open
 reason-cancelled = cancelled
-reason-declined = declined: { $detail }
-reason-none-here = there is none here
+reason-declined = declined by the bank
+reason-none-here = not connected to this till
 
 ## Input line
 hint-sale = scan, or key a code and Enter
@@ -92,6 +106,7 @@ hint-payment-return = + gives all of it back in cash; F2 on the card
 hint-waiting = R tries again
 hint-sign-on = your number and Enter, then the PIN and Enter
 hint-dialog = Esc goes back
+hint-locked = your PIN and Enter, or a badge; ↑ for another operator
 
 ## Keys
 key-total = total
@@ -128,15 +143,21 @@ key-points = points
 key-gift = gift card
 key-credit = credit
 key-prepaid = prepaid
-key-give-back = give back
+key-give-back = undo payment
 key-change-points = change: points
 key-close-shift = close the shift
 key-stop = stop the terminal
 key-settle = supervisor
 key-take-out = take out a line
-key-give-up = give up
+key-give-up = cancel
 key-all = all
-key-none = not this
+key-none = leave out
+key-percent = % off receipt
+key-buy-back = empty bottles
+key-correct = correct payment
+key-recount = count again
+key-exchange = exchange
+key-as-paid = as it was paid
 
 ## Help
 help-title = Keys
@@ -150,6 +171,8 @@ help-weigh = code/ sells what is on the scale; 0.012*code/ with a tare of 12 g
 help-quick = .5 Enter sells the fifth quick key
 help-words = Words are typed and ended with Enter: VD 3 voids line 3, 10DI is 10 %
 help-part = 300 F2 = a part by card, the rest in another way
+help-percent = 5% = 5 % off the receipt; F5 also removes a discount; F8 also exchanges
+help-undo = F8 undoes the last payment, such as 50 keyed for 500
 foot-help = ↑ ↓ scroll, Esc closes
 
 ## Menu and forms
@@ -189,13 +212,18 @@ menu-line-sum = Discount on the line, sum
 menu-receipt-percent = Discount on the receipt, %
 menu-receipt-sum = Discount on the receipt, sum
 menu-line-price = Another price for the line
-menu-returns = Return
+menu-returns = Return or exchange
 menu-return-receipt = By the receipt: number or QR code
-menu-return-no-receipt = Without receipt, and back to sale
-menu-return-fiscal = By the fiscal code of the paper
-menu-settle = What did the supervisor see?
-menu-settle-made = It was made: there is a slip or document
-menu-settle-not-made = It was not made: there is none
+menu-return-no-receipt = Without a receipt (again: back to sale)
+menu-return-fiscal = By the receipt's fiscal code
+menu-settle = What does the slip or receipt say?
+menu-settle-made = It went through: it is printed
+menu-settle-not-made = It failed: declined or not printed
+menu-line-remove = Remove the line's discount
+menu-receipt-remove = Remove the receipt's discount
+menu-buy-back = Take back empty bottles
+menu-correct = Correct how a sale was paid
+menu-cancel-exchange = Cancel the exchange
 form-locked = The till is locked
 form-price = Price check
 form-customer = Customer's card or phone
@@ -207,8 +235,11 @@ lead-park = A name helps to find it again; it may be empty.
 lead-find-sale = Scan the QR code of the receipt, or key its number: 117, 2-117 (till 2), S1/2-117.
 lead-fiscal-code = Scan the QR code of the receipt. Then enter the goods that come back.
 lead-gift = Scan the gift card or key its number, then Enter.
-lead-points = So many points come off the lines. Lines do not change after it; F8 gives them back.
-lead-settle = A supervisor has looked at the paper of the device or the terminal.
+lead-points = How many points to use? To change the receipt afterwards, undo them with F8.
+lead-settle = A senior cashier checks the slip or the fiscal printout.
+lead-buy-back = Scan the bottle or key its code. For several, key 6* first.
+lead-close = Count the drawer. You can count again before the shift closes.
+lead-count = This is only a check: the shift stays open.
 locked-by = { $name } locked the till at { $at } ({ $age }). The receipt is kept.
 locked-break = { $name } is on a break since { $at } ({ $age }). The receipt is kept.
 field-code = Code
@@ -221,8 +252,8 @@ field-sale = Receipt
 field-fiscal-code = QR code
 field-gift = Gift card
 field-points = Points
-field-mark = Code of the unit
-field-weight = Quantity, kg or pieces
+field-mark = Marking code
+field-weight = Weight, kg
 field-quantity = Quantity
 field-supervisor = Supervisor's number
 field-search = Name or code
@@ -230,11 +261,11 @@ field-search = Name or code
 ## Questions
 ask-void = Void line { $n }?
 ask-cancel = Cancel the receipt?
-ask-cancel-what = All its lines are dropped and its number is spent.
-ask-give-up = Give the paid receipt up?
-ask-give-up-what = The till asks the device first. If nothing was printed, the money goes back.
+ask-cancel-what = All its lines are removed.
+ask-give-up = Cancel the paid receipt?
+ask-give-up-what = If the fiscal device has not printed it, the payment is refunded.
 ask-leave = Leave the till?
-ask-leave-what = The screen is closed. An open receipt is kept and is here again when the till is started.
+ask-leave-what = An open receipt is kept until the till is started again.
 
 ## Reports
 report-x = X report, shift { $n }
@@ -246,6 +277,7 @@ report-float = Float
 report-cash-in = Cash in
 report-cash-out = Cash out
 cash-expected = Cash expected
+cash-back = CASH TO GIVE BACK
 counted = Counted
 over = Over
 short = Short
@@ -256,10 +288,10 @@ waiting-title = Paid, but not fiscalised yet
 waiting-what = The customer has paid. The fiscal device has not confirmed the receipt.
 waiting-why = Reason: { $reason }.
 waiting-safe = Nothing is lost: do not take the money and do not ring the goods again.
-waiting-do-1 = 1. Look at the device: power, cable, paper, cover.
-waiting-do-2 = 2. Then press R. The till asks the device first what it has printed.
+waiting-do-1 = 1. Check the device: power, cable, paper, cover.
+waiting-do-2 = 2. Then press R. Nothing is printed twice.
 waiting-operation-title = The fiscal device has not answered
-waiting-operation = What was begun (shift, cash in or out) is not confirmed by the device.
+waiting-operation = The device has not confirmed the shift or cash operation.
 waiting-foot = R or Enter = try again
 
 ## Notices
@@ -269,10 +301,10 @@ done-cancelled = Receipt { $n } is cancelled
 done-drawer = The drawer is open
 done-signed-off = Signed off
 screen-restarted = The screen failed and was started again; the receipt is as it was.
-restored = The till was started again; everything that was committed is here.
-restored-open-receipt = The till was started again; the open receipt is here, line by line.
-restored-finished-receipt = Started again and asked the device: the last receipt is closed.
-restored-finished-operation = Started again and asked the device: what was begun is done.
+restored = The till has restarted; nothing is lost.
+restored-open-receipt = The till has restarted; the open receipt is here.
+restored-finished-receipt = The till restarted and asked the device: the last receipt is closed.
+restored-finished-operation = The till has restarted; the last operation is complete.
 restored-waiting-for-fiscal = The till was started again; the fiscal device does not answer yet.
 way-out = Esc = understood
 way-out-of-several = Esc = understood, { $n } to read
@@ -290,30 +322,30 @@ refusal-shift-open = the shift is open already
 refusal-shift-expired = the shift is older than 24 hours: close it (F9, 4)
 refusal-amount-not-positive = an amount above zero is needed
 refusal-amount-negative = an amount of zero or more is needed
-refusal-amount-too-large = the amount is more than a till takes
-refusal-not-enough-cash = there is not so much cash in the drawer
+refusal-amount-too-large = the amount is too large
+refusal-not-enough-cash = not enough cash in the drawer
 refusal-no-receipt = no receipt is open
 refusal-receipt-open = a receipt is open: finish or cancel it first
-refusal-payment-begun = a tender was taken: pay the rest, or cancel (F9, 9)
+refusal-payment-begun = partly paid: take the rest, undo (F8) or cancel (F9, 9)
 refusal-too-many-lines = the receipt is full: close it and begin another
 refusal-quantity-not-positive = a quantity above zero is needed
 refusal-no-such-line = there is no such line
 refusal-line-voided = the line is void already
-refusal-void-too-much = the line has not so much to void
+refusal-void-too-much = that is more than the line has
 refusal-fixed-sum = the sum is fixed by a label: void it and enter it again
 refusal-empty-receipt = the receipt has no lines to pay for
-refusal-tender-not-taken = this till does not take such a tender
-refusal-over-due = more than what is due: only cash gives change
-refusal-not-covered = the amount is less than what is due
+refusal-tender-not-taken = this till does not take this kind of payment
+refusal-over-due = only { $amount } is due, and only cash gives change
+refusal-not-covered = { $amount } is still to pay
 refusal-already-paid = the receipt is paid already
 refusal-unknown-receipt = there is no such receipt
-refusal-store-unreachable = a receipt of another till, and the store is silent
+refusal-store-unreachable = another till's receipt, and the store server is offline
 refusal-not-a-sale = only a sale can be returned
-refusal-not-on-receipt = the receipt has nothing like this left to return
-refusal-return-too-much = not so much can still be returned
-refusal-nothing-left = everything of this receipt came back already
-refusal-waiting-for-fiscal = the receipt before waits for the fiscal device
-refusal-nothing-waits = nothing waits to be finished
+refusal-not-on-receipt = none of this is left to return
+refusal-return-too-much = that is more than is left to return
+refusal-nothing-left = everything on this receipt is already returned
+refusal-waiting-for-fiscal = the last receipt is waiting for the fiscal device
+refusal-nothing-waits = there is nothing to finish
 refusal-fiscal-conflict = the fiscal device holds another document: call for help
 refusal-fiscal-device = the fiscal device: { $detail }
 
@@ -327,17 +359,20 @@ refusal-scan-while-waiting = NOT added: finish the last receipt first
 refusal-scan-not-here = NOT added: close this box, scan again
 refusal-not-stored = nothing was stored: do the same again
 refusal-till-restarting = NOT done, the till restarts: do it again
-refusal-till-busy = NOT done, too much to do: do it again
+refusal-till-busy = NOT done, the till is busy: try again
 refusal-outcome-unknown = no answer: look at the receipt before doing it again
 refusal-too-fast = NOT taken: too much at once, do it again
 done-parked = Receipt { $n } is put aside
 done-reprinted = A copy of receipt { $n } is printed
-done-customer = The customer is known
-done-taken = { $amount } taken from the account
-done-taken-here = { $amount } taken; the head office was not asked
+done-customer = Customer added
+done-taken = { $amount } paid from the account
 done-given-back = Given back to the account
 done-training = Training: nothing of this is real (F9, 8 ends it)
 done-training-ended = The training is over
+done-points = { $amount } points used
+done-undone = The last payment is undone
+done-no-discount = Discount removed
+done-exchange = Taken back. Scan what the customer buys, then +
 restored-waiting-for-terminal = The till was started again; the payment terminal does not answer yet.
 
 ## Lists
@@ -347,9 +382,12 @@ foot-list = digit, or ↑ ↓ and Enter; Esc goes back
 foot-take-out = digit or ↑ ↓, then Enter takes it out; Esc goes back
 back-title = Return of receipt { $n }
 back-heads = back / left           paid
-back-paid = The customer paid:
 back-how = How does the money go back?
-foot-back = Enter = all of the line, or key how much; * = everything; + = go on
+back-withheld = kept for points already spent
+back-as-paid = as listed above
+back-in-cash = all in cash
+back-exchange = exchange for other goods
+foot-back = scan the item, or Enter = whole line; * = everything; + = go on
 foot-back-pay = Esc goes back to the lines
 search-title = Search
 search-nothing = nothing found
@@ -357,40 +395,60 @@ foot-search = type at least two letters; ↓ or Enter = to the list; Esc goes ba
 foot-search-list = digit or Enter sells; Esc = back to the text
 quick-title = Quick keys
 foot-quick = digit sells; Esc goes back
-foot-count = ↓ counts by worth; + = to the sum; Enter there sends
-notes-title = Look at this
+foot-count = ↓ count notes, + back to the sum, Enter finishes
+notes-title = Please note
+notes-price = { $name }: the price was { $old } and is now { $new }
+notes-left-out = { $name } is left out: scan it again
 
 ## Questions of the till
 asks-age-title = Age { $years }+
-asks-age = Is the buyer { $years } or older? Look at a document.
+asks-age = Is the buyer { $years } or older? Check their ID.
 foot-age = + or Y = yes, Esc = no
 asks-mark-title = Marked goods
-asks-mark = Scan the code of the unit itself: the square one.
+asks-mark = Scan the square marking code on the pack.
 asks-price-title = Enter the price
 asks-price = From { $from } to { $to }.
-asks-quantity-title = Weight or quantity
-asks-quantity = Key the quantity, or / takes it from the scale (with a tare: 0.012/).
+asks-quantity-title = Sold by weight
+asks-quantity = Key the weight (350 g is 0.350), or press / to weigh (with a tare: 0.012/).
 asks-gift-title = Gift card
 asks-pin-title = PIN of the card
 asks-pin = Let the customer key the PIN, then Enter.
 asks-approval-title = A supervisor must allow this
-asks-approval = Missing right: { $right }.
-asks-card = Scan the supervisor's card now.
+asks-approval = To approve: { $right }.
+asks-item-title = Which item is { $code }?
+asks-over-limit = Over your limit of { $limit }: a supervisor is needed
 foot-answer = Enter = done, Esc = do not sell
-foot-approval = Enter goes on, F4 = by card, Esc = leave it
+foot-approval = scan the badge, or key number and PIN; Esc cancels
+foot-number = * or Y = yes, Esc = key it again
+foot-close-shift = Z = close, R = count again, Esc = back
+foot-recount = R = count again, Esc closes
+foot-item = digit or ↑ ↓, then Enter; Esc = none of them
 ask-close-expired = Close the shift without counting?
-ask-close-expired-what = The shift is closed and the Z report is printed. The drawer counts as not counted.
+ask-close-expired-what = The Z report is printed, with the drawer marked as not counted.
+ask-number = Check the number
+ask-cash = Did the customer really give { $number }?
+ask-cash-in = Really put { $number } into the drawer?
+ask-cash-out = Really take { $number } out of the drawer?
+ask-float = Is there really { $number } in the drawer?
+ask-price = Is the price really { $number }?
+ask-pieces = Really { $number } pieces?
+ask-weight = Really { $number } kilograms?
+ask-weight-grams = If you meant grams, press Esc and key { $number }.
+ask-close = Close the shift?
+ask-close-what = The Z report is printed. This cannot be undone.
+ask-cancel-exchange-what = The customer keeps the goods that were to come back. The sale stays.
+ask-correct-what = The sale is returned and rung up again. How is it to be paid?
 
 ## Rights
 right-open-shift = open a shift
 right-close-shift = close a shift
-right-close-with-difference = close with such a difference
+right-close-with-difference = close the shift with a cash difference
 right-see-expected-cash = see what the drawer should hold
 right-move-cash = take cash in and out
 right-open-drawer = open the drawer without a sale
-right-void-lines = void lines for such a sum
+right-void-lines = void lines
 right-cancel-receipt = cancel a receipt
-right-discount = give such a discount
+right-discount = give a discount
 right-enter-price = enter a price
 right-change-price = change a price
 right-return-by-receipt = take goods back by a receipt
@@ -398,42 +456,43 @@ right-return-without-receipt = take goods back without a receipt
 right-refund-in-cash = give cash for a card payment
 right-return-by-fiscal-code = take goods back by a fiscal code
 right-sell-on-credit = sell on credit
-right-give-over-limit = give more to accounts than a cashier may today
+right-give-over-limit = top up accounts over the daily limit
 right-reprint = print a copy
-right-train = train
-right-resolve-conflict = say what a device has made
-right-approve = approve
+right-train = start training
+right-resolve-conflict = settle it by the slip or printout
+right-approve = unblock an operator
 
 ## Waiting
 waiting-do-t = T = take out the line that the device refuses.
-waiting-do-9 = 9 = give the receipt up; the money goes back.
-waiting-do-s = S = a supervisor says what is on the device's paper.
+waiting-do-9 = 9 = cancel the receipt and refund it.
+waiting-do-s = S = a supervisor settles it by the printout.
 terminal-title = The terminal takes the payment
 terminal-back-title = The terminal gives the money back
 terminal-waits = Waiting for the terminal
 terminal-nothing-else = Only the terminal decides. No key confirms the payment.
-terminal-cancelling = Asked the terminal to stop. Its answer decides.
-terminal-foot = Esc = ask the terminal to stop
+terminal-cancelling = Cancelling: wait for the terminal's answer.
+terminal-foot = Esc = cancel the payment
 terminal-lost-title = The terminal's answer was lost
 terminal-lost = It is not known whether the money was taken.
 terminal-do-r = R = ask the terminal what it did. It does not charge twice.
-terminal-do-s = S = a supervisor has seen the slip, or that there is none.
-terminal-lost-foot = R = ask again, S = supervisor
+terminal-do-s = S = a senior cashier settles it by the slip.
+terminal-lost-foot = R = ask again, S = by the slip, F7 = park
+terminal-do-park = F7 = park this receipt and go on selling for cash.
 expired-title = The shift is over 24 hours old
-expired-what = The fiscal device sells no more in this shift. It can only be closed.
+expired-what = Close this shift and open a new one to go on selling.
 expired-cancel = First cancel the open receipt: F9, 9.
 expired-z = Z = close it without counting the drawer.
 expired-count = F9, 4 = count the drawer and close it.
 expired-foot = Z closes, F9 = menu
 stopped-title = The till cannot start
-stopped-what = Nothing that was committed is lost. The till tries again by itself.
+stopped-what = No receipt is lost. The till keeps trying to start.
 stopped-do-1 = 1. Look at the disk and the devices: power, cables, free space.
 stopped-do-2 = 2. Leave with Ctrl+Q and start the till again.
-stopped-do-3 = 3. If it stays so, call support and read them the reason.
+stopped-do-3 = 3. If that does not help, call support and read them the reason.
 stopped-foot = Ctrl+Q = leave
 
 ## Refusals
-refusal-missing-right = there is no right to do this
+refusal-missing-right = { $name } may not do this. Ask a supervisor.
 refusal-pin-wait = too many wrong PINs: wait { $number } s
 refusal-pin-blocked = too many wrong PINs: a supervisor must unlock
 refusal-locked = the till is locked by another operator
@@ -441,15 +500,15 @@ refusal-own-approval = you cannot approve your own request
 refusal-nothing-asked = nothing was asked
 refusal-clock-set-back = the clock is set back: set it right
 refusal-store-is-older = the store's program is older: update the store first
-refusal-disk-full = the disk is full, no receipt is begun: call support
-refusal-not-compared = this till waits for what its store knows of it
+refusal-disk-full = the disk is full, sales are stopped: call support
+refusal-not-compared = the till is syncing with the store server: wait
 refusal-does-not-add-up = a receipt does not add up: call support
 refusal-training = finish training first
-refusal-no-training = this till cannot train
+refusal-no-training = training is not available at this till
 refusal-nothing-to-print = there is no receipt yet
 refusal-printer = printer: { $detail }
-refusal-not-counted = count the drawer: the shift is not too old
-refusal-one-unit = marked goods: scan each unit by itself
+refusal-not-counted = count the drawer before closing the shift
+refusal-one-unit = sold one at a time: scan each one
 refusal-mark-twice = this unit is on the receipt already
 refusal-mark-sold = this unit was sold already: take another
 refusal-mark-refused = this unit may not be sold: put it aside, take another
@@ -460,48 +519,48 @@ refusal-too-young = not sold to a buyer of that age
 refusal-price-out-of-range = the price is outside its limits
 refusal-nothing-to-repeat = nothing was sold that could be repeated
 refusal-scale = scale: { $detail }
-refusal-weight-unstable = the weight moves: weigh again
+refusal-weight-unstable = the weight has not settled: weigh again
 refusal-no-weight = there is nothing on the scale
-refusal-scale-overload = the scale carries too much
+refusal-scale-overload = the scale is overloaded
 refusal-not-weighed = not sold by weight
-refusal-not-discountable = no discount may be taken from this
+refusal-not-discountable = this item cannot be discounted
 refusal-discount-too-large = the discount is more than the price
 refusal-too-many-discounts = the receipt has too many discounts
 refusal-not-a-customer = not the number of a card or a phone
 refusal-no-customer = whose points? Enter the card or the phone first
-refusal-points-burned = points are off already: F8 gives them back first
+refusal-points-burned = points are already used: undo them first (F8)
 refusal-nothing-to-burn = nothing here may be paid with points
 refusal-burn-too-much = too many points: at most { $amount }
-refusal-no-programme = the shop has no points today
+refusal-no-programme = this shop has no loyalty programme today
 refusal-no-change-to-keep = there is no change that may be taken in points
 refusal-not-of-a-return = accounts pay for sales only
-refusal-account-asked = the account has not answered: wait for it
-refusal-accounts-unreachable = the store is silent about accounts: pay otherwise
+refusal-account-asked = checking the account: please wait
+refusal-accounts-unreachable = the store server is offline: take another payment
 refusal-nothing-taken = nothing was taken from an account
-refusal-too-many-releases = too much waits for the store: pay otherwise
+refusal-too-many-releases = offline limit reached: take another payment
 refusal-no-gift-card = enter or scan the number of the gift card
 refusal-not-a-gift-card = this is not the number of a gift card
-refusal-load-not-returned = a gift card that was sold does not come back
+refusal-load-not-returned = a sold gift card cannot be returned
 refusal-put-back-too-much = only { $amount } can be refunded this way
 refusal-unknown-card = the card is not known
 refusal-card-blocked = the card is blocked
 refusal-account-closed = the account is closed
 refusal-no-such-wallet = there is no such account on this card
-refusal-not-enough = not enough on the account: there is { $amount }
-refusal-not-enough-here = not enough while the head office is silent: { $amount }
-refusal-operation-differs = asked before with another amount
-refusal-operation-refused = this was refused before
-refusal-operation-ended = this was given back or has timed out
+refusal-not-enough = the balance is only { $amount }
+refusal-not-enough-here = only { $amount } can be used while offline
+refusal-operation-differs = the amount has changed: start the payment again
+refusal-operation-refused = this payment was already declined
+refusal-operation-ended = this payment was undone or timed out: start again
 refusal-pin-locked = too many wrong PINs: the card is locked
 refusal-card-limit = the daily limit of the card is reached
 refusal-cashier-limit = your daily limit is reached: call a supervisor
-refusal-not-ready = the store checks its accounts: wait, or pay otherwise
-refusal-busy = the accounts are too busy: try again
+refusal-not-ready = accounts are not ready: wait, or take another payment
+refusal-busy = the server is busy: try again
 refusal-return-not-parked = a return is not put aside: finish or cancel it
 refusal-nothing-parked = nothing is put aside
 refusal-choose-parked = several receipts are put aside: choose one
-refusal-parked-taken = that receipt was taken up at another till
-refusal-parked-unreachable = that receipt is in the store, which is silent
+refusal-parked-taken = that receipt was recalled at another till
+refusal-parked-unreachable = that receipt is on the store server, which is offline
 refusal-too-many-tenders = the receipt has too many payments
 refusal-terminal-asked = the terminal has not answered: wait for it
 refusal-terminal = terminal: { $detail }
@@ -510,14 +569,33 @@ refusal-payment-not-reversed = the terminal did not give the money back
 refusal-last-line = this is the last line: cancel the receipt
 refusal-not-fiscal-code = this is not the QR code of a receipt
 refusal-sale-not-found = there is no such receipt
-refusal-sale-unreachable = not found here, no line above: use its QR code
+refusal-sale-unreachable = not found while offline: scan the receipt's QR code
 refusal-return-too-late = the sale is too old: over { $number } days
-refusal-return-over-sale = more than what is left of this sale
+refusal-return-over-sale = only { $amount } of this sale can still be refunded
 
 ## Own refusals
-refusal-bad-percent = this is not a per cent: for example 10 or 7.5
+refusal-bad-percent = this is not a percentage: for example 10 or 7.5
 refusal-code-before-slash = key the code first, then /: for example 456/
 refusal-no-quick-keys = the shop has no quick keys
 refusal-no-such-quick-key = there is no such quick key
 refusal-nothing-chosen = choose a line first: Enter, or * for all
 refusal-scan-while-asked = NOT added: answer first
+refusal-card-declined = The bank declined the card. Ask for another or for cash
+refusal-may-not-discount = { $name } may not give { $percent } %. Ask a supervisor.
+refusal-code-not-number = a barcode? Not taken. Key a very large amount with .00
+refusal-not-an-answer = that was a code, not an answer: press Esc, then answer
+refusal-scan-in-parts = the code was read only in part: scan it again
+refusal-vat-rate-missing = the fiscal device lacks its VAT rate: put it aside
+refusal-no-discount = there is no discount to remove
+refusal-nothing-to-undo = nothing to undo; for a card, cancel the receipt (F9, 9)
+refusal-payment-parked = first settle the parked card payment (F7)
+refusal-exchange-open = first finish the exchange, or cancel it (F8, 6)
+refusal-no-exchange = there is no exchange on this receipt
+refusal-not-bought-back = { $name } is returned only by its receipt
+refusal-not-correctable = this receipt cannot be corrected: make a return
+refusal-same-tender = the sale was already paid this way
+refusal-gift-card-sold = this gift card is already sold: take another
+refusal-gift-card-expired = this gift card has expired
+refusal-gift-load-too-small = a gift card needs at least { $amount }
+refusal-gift-balance-too-high = a gift card holds at most { $amount }
+refusal-paper-ran-out = the receipt is closed, but the paper ran out: load more

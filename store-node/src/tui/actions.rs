@@ -17,9 +17,15 @@ pub enum Act {
     CheckPrice,
     Customer,
     Discount,
+    /// The typed percentage off the whole receipt, without a form.
+    PercentOff,
     Repeat,
     Park,
     Return,
+    /// Take back empty bottles and the like.
+    BuyBack,
+    /// Change how a closed sale was paid.
+    CorrectTender,
     QuickKeys,
     Menu,
     Help,
@@ -45,7 +51,7 @@ pub enum Act {
     Pay(TenderKind),
     /// Redeem points.
     Burn,
-    /// Undo the last debit from an account.
+    /// Undo the last payment, or the points.
     GiveBack,
     /// Cash, whose change is taken in points.
     ChangeToPoints,
@@ -111,9 +117,12 @@ pub const ALL: &[Known] = &[
     known(Act::CheckPrice, "check_price", Sale, &["F3"], &["PC", "ЦЕНА", "ЦІНА"], "key-price"),
     known(Act::Customer, "customer", Sale, &["F4"], &["ID", "КАРТА", "КАРТКА"], "key-customer"),
     known(Act::Discount, "discount", Sale, &["F5"], &["DI", "DA", "СК", "ЗН"], "key-discount"),
+    known(Act::PercentOff, "percent_off", Sale, &["%", "F10"], &[], "key-percent"),
     known(Act::Repeat, "repeat", Sale, &["F6"], &["RI", "ЕЩЁ", "ЕЩЕ", "ЩЕ"], "key-repeat"),
     known(Act::Park, "park", Sale, &["F7"], &["SU", "RC", "ОТЛ", "ВІД"], "key-park"),
     known(Act::Return, "return", Sale, &["F8"], &["RF", "ВЗ", "ПВ"], "key-return"),
+    known(Act::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
+    known(Act::CorrectTender, "correct_tender", Sale, &["Ctrl+T"], &[], "key-correct"),
     known(Act::QuickKeys, "quick_keys", Sale, &["Ins"], &["QK", "БК", "ШК"], "key-quick"),
     known(Act::Pay(TenderKind::Cash), "cash", Payment, &["+", "F12"], &["CA", "НАЛ", "ГОТ"], "key-cash"),
     known(Act::Pay(TenderKind::Card), "card", Payment, &["F2"], &["CC", "БН", "КРТ"], "key-card"),
@@ -122,7 +131,7 @@ pub const ALL: &[Known] = &[
     known(Act::Pay(TenderKind::Gift), "gift", Payment, &["F5"], &["GC", "ПК"], "key-gift"),
     known(Act::Pay(TenderKind::Credit), "credit", Payment, &["F6"], &["CH", "КР"], "key-credit"),
     known(Act::Pay(TenderKind::Prepaid), "prepaid", Payment, &[], &["PRE", "ЛС", "ОР"], "key-prepaid"),
-    known(Act::GiveBack, "give_back", Payment, &["F8"], &["GB", "ВЕРН", "ПОВЕРН"], "key-give-back"),
+    known(Act::GiveBack, "give_back", Payment, &["F8", "Del"], &["GB", "ВЕРН", "ПОВЕРН"], "key-give-back"),
     known(Act::ChangeToPoints, "change_to_points", Payment, &["F11"], &["CTP", "СДАЧА", "РЕШТА"], "key-change-points"),
     known(Act::ToReceipt, "to_receipt", Payment, &["F7"], &["BACK", "НАЗАД"], "key-to-receipt"),
     known(Act::Menu, "menu", Both, &["F9"], &["MG", "МЕНЮ"], "key-menu"),

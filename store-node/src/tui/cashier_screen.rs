@@ -21,7 +21,7 @@ use devices::terminal::Cancel;
 use futures_util::future::BoxFuture;
 use futures_util::stream::{self, Stream, StreamExt};
 use messages::v1::catalogue::Item;
-use messages::v1::settings::{Bindings, CashRules, QuickKeys};
+use messages::v1::settings::{Bindings, CashRules, EntryLimits, QuickKeys};
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 use runtime::actor::{Actor, Handle, Scope};
@@ -37,7 +37,7 @@ use session::Session;
 /// Capacity of the scan channel from the mailbox to the session, which drains it at once.
 const SCANS_MAX: usize = 16;
 
-/// Finds goods by a part of their name or the beginning of their code.
+/// Finds goods by a text.
 pub type Finder = Arc<dyn Fn(String) -> BoxFuture<'static, Vec<Item>> + Send + Sync>;
 /// Returns the current value of a settings section; polled about once a second.
 pub type Setting<S> = Arc<dyn Fn() -> S + Send + Sync>;
@@ -49,8 +49,11 @@ pub struct ScreenOptions {
     pub scanner: WedgeSettings,
     /// Rung when the cashier wants the payment terminal to stop.
     pub cancel: Cancel,
-    /// None: there is no search.
+    /// Finds goods by a part of their name or the beginning of their code. None: there is no search.
     pub finder: Option<Finder>,
+    /// Finds the goods that a whole code means. None: no code is known.
+    pub look_up: Option<Finder>,
+    pub limits: Setting<EntryLimits>,
     pub bindings: Setting<Bindings>,
     pub quick_keys: Setting<QuickKeys>,
     pub cash: Setting<CashRules>,
@@ -65,6 +68,8 @@ impl Default for ScreenOptions {
             scanner: WedgeSettings::default(),
             cancel: Cancel::default(),
             finder: None,
+            look_up: None,
+            limits: Arc::new(EntryLimits::default),
             bindings: Arc::new(Bindings::default),
             quick_keys: Arc::new(QuickKeys::default),
             cash: Arc::new(CashRules::default),

@@ -8,29 +8,31 @@ mod table;
 
 use ratatui::Frame;
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::{Position, Rect, Size};
 use ratatui::style::{Color, Modifier, Style};
 use ratatui::symbols::border;
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, Paragraph, Widget, Wrap};
+use ratatui::widgets::{Block, Clear, Paragraph, Widget, Wrap};
 
 use super::model::{LightModel, Message, MessageKind, Mood, Prompt, ViewModel};
 
-/// The smallest supported size: a text console of 25 lines.
+/// The smallest supported size: the default window of a terminal.
 pub const WIDTH_MIN: u16 = 80;
-pub const HEIGHT_MIN: u16 = 25;
+pub const HEIGHT_MIN: u16 = 24;
 
-/// From this window width on, the quick keys are shown beside the receipt, in `PANEL` columns.
-const PANEL_FROM: u16 = 110;
-const PANEL: u16 = 28;
+/// From this window width on, the quick keys and the other keys are shown beside the receipt, in `PANEL` columns.
+const PANEL_FROM: u16 = 100;
+const PANEL: u16 = 25;
 
-/// Rows under the receipt: the last line, the total, two rules, message, input, status and the border.
-const LAST_ROWS: u16 = 3;
-const TOTAL_ROWS: u16 = 5;
-const BOTTOM_ROWS: u16 = 1 + LAST_ROWS + TOTAL_ROWS + 1 + 2 + 1 + 1 + 1;
+/// From this window size on, the last line and the total are twice as high.
+const LARGE_FROM: Size = Size::new(120, 38);
 
-pub(super) const QUIET: Style = Style::new().fg(Color::Gray);
-pub(super) const STRONG: Style = Style::new().add_modifier(Modifier::BOLD);
+/// Rows under the receipt besides the figures: three rules, message, input, status and the border.
+const FIXED_ROWS: u16 = 7;
+
+/// Text is in the terminal's own colour, the only one that is readable on both dark and light backgrounds.
+pub(super) const QUIET: Style = Style::new().fg(Color::Reset);
+pub(super) const STRONG: Style = QUIET.add_modifier(Modifier::BOLD);
 
 /// Where the parts are. Columns inside keep one cell free at each border.
 struct Places {
@@ -48,9 +50,11 @@ struct Places {
 impl Places {
     fn of(area: Rect) -> Places {
         let row = |y, height| Rect { x: area.x + 2, y, width: area.width - 4, height };
-        let first_rule = area.bottom() - BOTTOM_ROWS;
-        let last = row(first_rule + 1, LAST_ROWS);
-        let total = row(last.bottom(), TOTAL_ROWS);
+        let large = area.width >= LARGE_FROM.width && area.height >= LARGE_FROM.height;
+        let (last_rows, total_rows) = if large { (6, 10) } else { (3, 5) };
+        let first_rule = area.bottom() - FIXED_ROWS - last_rows - total_rows;
+        let last = row(first_rule + 1, last_rows);
+        let total = row(last.bottom(), total_rows);
         let second_rule = total.bottom();
         Places {
             table: row(area.y + 1, first_rule - area.y - 1),
@@ -75,22 +79,24 @@ pub fn draw(model: &ViewModel, frame: &mut Frame<'_>) {
     let places = Places::of(area);
     let buffer = frame.buffer_mut();
     self::frame(model, area, &places, buffer);
-    let panel = if area.width >= PANEL_FROM && !model.quick.is_empty() { PANEL } else { 0 };
+    let panel = if area.width >= PANEL_FROM { PANEL } else { 0 };
     let receipt = Rect { width: places.table.width - panel, ..places.table };
     table::draw(&model.table, receipt, buffer);
     if panel > 0 {
-        quick(model, Rect { x: receipt.right(), width: panel, ..places.table }, buffer);
+        self::panel(model, Rect { x: receipt.right(), width: panel, ..places.table }, buffer);
     }
     figures::last(&model.last, model.change.as_ref(), places.last, buffer);
     figures::total(&model.total, places.total, buffer);
     status(model, places.status, buffer);
-    if let Some(shown) = &model.message {
-        message(shown, places.message, buffer);
-    }
     let mut cursor = prompt(&model.prompt, places.prompt, buffer);
     if let Some(shown) = &model.dialog {
         let over = Rect { y: area.y + 1, height: places.second_rule - area.y - 1, ..places.table };
         cursor = dialog::draw(shown, over, buffer);
+    }
+    if let Some(shown) = &model.message {
+        // A box leaves the total in sight, unless the place above it is taken by a dialog.
+        let box_end = if model.dialog.is_some() { places.second_rule } else { places.total.y };
+        message(shown, places.message, box_end, buffer);
     }
     if let Some(cursor) = cursor {
         frame.set_cursor_position(cursor);
@@ -112,7 +118,7 @@ fn frame(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
         .border_set(set)
         .border_style(style)
         .title_top(Line::from(Span::styled(place, STRONG)))
-        .title_top(Line::from(Span::raw(document)).right_aligned())
+        .title_top(Line::from(Span::styled(document, QUIET)).right_aligned())
         .title_bottom(keys(model, area.width - 2))
         .render(area, buffer);
     for y in [places.first_rule, places.second_rule, places.third_rule] {
@@ -150,17 +156,22 @@ fn keys(model: &ViewModel, room: u16) -> Line<'static> {
     Line::from(spans)
 }
 
-/// The quick keys: what to type, and the label.
-fn quick(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
-    let inside = Rect { x: area.x + 2, width: area.width.saturating_sub(2), ..area };
-    for (y, (key, label)) in (inside.y..inside.bottom()).zip(&model.quick) {
-        buffer.set_string(area.x, y, "│", QUIET);
+/// The keys beside the receipt: what to press, and the label.
+fn panel(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
+    const KEY: u16 = 4;
+    let inside = Rect { x: area.x + 3, width: area.width - 3, ..area };
+    for y in area.top()..area.bottom() {
+        buffer.set_string(area.x + 1, y, "│", QUIET);
+    }
+    for (y, (key, label)) in (inside.y..inside.bottom()).zip(&model.panel) {
+        let from = KEY.max(width(key) + 1);
         buffer.set_string(inside.x, y, key, STRONG);
-        buffer.set_string(inside.x + 4, y, cut(label, inside.width.saturating_sub(4)), Style::new());
+        buffer.set_string(inside.x + from, y, cut(label, inside.width.saturating_sub(from)), QUIET);
     }
 }
 
-fn message(message: &Message, area: Rect, buffer: &mut Buffer) {
+/// A text that is too long for the line goes into a box that ends above row `box_end`.
+fn message(message: &Message, area: Rect, box_end: u16, buffer: &mut Buffer) {
     let (mark, style) = match message.kind {
         MessageKind::Refusal => ("!", Style::new().fg(Color::White).bg(Color::Red).add_modifier(Modifier::BOLD)),
         MessageKind::Notice => ("✓", Style::new().fg(Color::Green).add_modifier(Modifier::BOLD)),
@@ -169,8 +180,32 @@ fn message(message: &Message, area: Rect, buffer: &mut Buffer) {
         buffer.set_style(area, style);
     }
     let room = area.width.saturating_sub(width(&message.way_out) + 2);
-    buffer.set_string(area.x, area.y, cut(&format!("{mark} {}", message.text), room), style);
     put_right(&message.way_out, area, 0, style, buffer);
+    let line = format!("{mark} {}", message.text);
+    if width(&line) <= room {
+        return buffer.set_string(area.x, area.y, line, style);
+    }
+    buffer.set_string(area.x, area.y, format!("{mark} ▴"), style);
+    let rows = wrap(&message.text, area.width - 4);
+    let height = u16::try_from(rows.len() + 2).unwrap_or(u16::MAX).min(box_end - 1);
+    let place = Rect { y: box_end - height, height, ..area };
+    Clear.render(place, buffer);
+    Block::bordered().style(style).render(place, buffer);
+    for (y, row) in (place.y + 1..place.bottom() - 1).zip(rows) {
+        buffer.set_string(place.x + 2, y, row, style);
+    }
+}
+
+/// `text` broken at spaces into rows of at most `room` columns.
+fn wrap(text: &str, room: u16) -> Vec<String> {
+    let mut rows: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        match rows.last_mut().filter(|row| width(row).saturating_add(width(word)) < room) {
+            Some(row) => *row = format!("{row} {word}"),
+            None => rows.push(cut(word, room)),
+        }
+    }
+    rows
 }
 
 /// Draws the input line. Returns the cursor position if the line is active.
@@ -187,7 +222,7 @@ fn prompt(prompt: &Prompt, area: Rect, buffer: &mut Buffer) -> Option<Position> 
         );
     }
     buffer.set_string(area.x + 2, area.y, &text, STRONG);
-    put_right(&prompt.busy, area, 0, Style::new().fg(Color::Yellow), buffer);
+    put_right(&prompt.busy, area, 0, STRONG, buffer);
     let cursor = Position { x: area.x + 2 + width(&text), y: area.y };
     prompt.active.then_some(cursor)
 }
@@ -210,10 +245,10 @@ fn status(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
     let details = details(&model.lights, room.saturating_sub(width(&mode)));
     let mut spans = vec![Span::styled(mode, badge.add_modifier(Modifier::BOLD))];
     for (light, detail) in model.lights.iter().zip(details) {
-        let (shape, style) = if light.works {
-            ("●", Style::new().fg(Color::Green))
-        } else {
-            ("○", Style::new().fg(Color::Red).add_modifier(Modifier::BOLD))
+        let (shape, style) = match light.works {
+            Some(true) => ("●", Style::new().fg(Color::Green)),
+            Some(false) => ("○", Style::new().fg(Color::Red).add_modifier(Modifier::BOLD)),
+            None => ("○", QUIET),
         };
         spans.push(Span::raw(format!("  {} ", light.word)));
         spans.push(Span::styled(shape, style));

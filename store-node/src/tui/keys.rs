@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use messages::v1::catalogue::Item;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use messages::v1::view::TillView;
 
@@ -103,12 +104,25 @@ pub enum Outcome {
 
 /// The screen's reducers without a terminal. Each key is handled after the one before it has finished. Half-typed input
 /// is kept for the next call.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct Keyboard {
     screen: Screen,
+    look_up: fn(&str) -> Vec<Item>,
+}
+
+/// The keyboard of a script: see [`Screen::scripted`].
+impl Default for Keyboard {
+    fn default() -> Keyboard {
+        Keyboard { screen: Screen::scripted(), look_up: |_| Vec::new() }
+    }
 }
 
 impl Keyboard {
+    /// A keyboard that asks all that a cashier is asked. `look_up` finds the items that a code means.
+    pub fn of_cashier(look_up: fn(&str) -> Vec<Item>) -> Keyboard {
+        Keyboard { screen: Screen::default(), look_up }
+    }
+
     pub fn screen(&self) -> &Screen {
         &self.screen
     }
@@ -144,7 +158,8 @@ impl Keyboard {
         self.take(view, VecDeque::from([Input::Scan(data.into())]), send).await
     }
 
-    async fn take<Sent>(
+    /// Keys and scans in any order.
+    pub async fn take<Sent>(
         &mut self,
         mut view: Arc<TillView>,
         inputs: VecDeque<Input>,
@@ -156,24 +171,30 @@ impl Keyboard {
         let english = Texts::new(Language::En);
         let mut outcomes = Vec::new();
         for input in inputs {
-            let refusals_before = self.screen.refusals.len();
-            match self.screen.reduce(&view, input) {
-                // Nothing runs in the background here: no search is answered and no terminal is stopped.
-                None | Some(Action::Search(_) | Action::CancelTerminal) => {}
-                Some(Action::Leave) => outcomes.push(Outcome::Left),
-                Some(Action::Bell) => {
-                    let new = self.screen.refusals.back().filter(|_| self.screen.refusals.len() > refusals_before);
-                    outcomes.extend(new.map(|refusal| Outcome::Refused {
-                        code: refusal.code.clone(),
-                        text: english.refusal(refusal),
-                    }));
-                }
-                Some(Action::Send(command)) => {
-                    let (answer, after) = send(command.clone()).await;
-                    view = after;
-                    let view = &view;
-                    self.screen.answered(view, &command, answer.clone().map_err(Failure::Till));
-                    outcomes.push(Outcome::Answered { command, answer });
+            let newest = self.screen.refusal().cloned();
+            let mut next = self.screen.reduce(&view, input);
+            while let Some(action) = next.take() {
+                match action {
+                    // Nothing runs in the background here: no search is answered and no terminal is stopped.
+                    Action::Search(_) | Action::CancelTerminal => {}
+                    Action::LookUp(code) => next = self.screen.reduce(&view, Input::Known((self.look_up)(&code))),
+                    Action::Leave => outcomes.push(Outcome::Left),
+                    Action::Bell => {
+                        let new = self.screen.refusal().filter(|refusal| Some(*refusal) != newest.as_ref());
+                        outcomes.extend(new.map(|refusal| Outcome::Refused {
+                            code: refusal.code.clone(),
+                            text: english.refusal(refusal),
+                        }));
+                    }
+                    Action::Send(command) => {
+                        let (answer, after) = send(command.clone()).await;
+                        view = after;
+                        match self.screen.answered(&view, &command, answer.clone().map_err(Failure::Till)) {
+                            // The screen knows the answer to the till's question.
+                            Some(Action::Send(answer)) => next = Some(Action::Send(answer)),
+                            _ => outcomes.push(Outcome::Answered { command, answer }),
+                        }
+                    }
                 }
             }
         }

@@ -48,8 +48,8 @@ pub struct ViewModel {
     /// Receipts that the store does not have yet; empty if none.
     pub unsent: String,
     pub keys: Vec<(String, String)>,
-    /// The quick keys, shown if the window is wide enough.
-    pub quick: Vec<(String, String)>,
+    /// The quick keys and the other keys, shown if the window is wide enough.
+    pub panel: Vec<(String, String)>,
     /// The word repeated across the frame in training; empty otherwise.
     pub training: String,
     pub too_small: String,
@@ -166,7 +166,8 @@ pub struct Prompt {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LightModel {
     pub word: String,
-    pub works: bool,
+    /// `None`: there is no such device.
+    pub works: Option<bool>,
     pub detail: String,
 }
 
@@ -185,6 +186,7 @@ impl ViewModel {
             mood: match view.mode {
                 _ if stage == Stage::Stopped => Mood::Stopped,
                 _ if view.training => Mood::Training,
+                _ if stage == Stage::Back => Mood::Return,
                 TillMode::Selling | TillMode::Paying if !view.shift_expired => match view.kind {
                     ReceiptKind::Sale => Mood::Sale,
                     ReceiptKind::Return => Mood::Return,
@@ -203,8 +205,11 @@ impl ViewModel {
             mode: frame::mode(view, stage, texts),
             lights: frame::lights(view, texts, now),
             unsent: frame::kept(view, texts, now),
-            keys: frame::keys(screen, view, stage, texts),
-            quick: frame::quick(screen, stage),
+            keys: match screen.help {
+                Some(_) => vec![("Esc".to_owned(), texts.say("key-close"))],
+                None => frame::keys(screen, view, stage, texts),
+            },
+            panel: frame::panel(screen, stage, texts),
             training: if view.training { texts.say("mode-training") } else { String::new() },
             too_small: texts.say("too-small"),
         }
@@ -227,13 +232,16 @@ pub(crate) fn keys_of(stage: Stage, shop: &Shop) -> Vec<(String, &'static str)> 
         Act::Customer,
         Act::Park,
     ];
-    const PAYMENT: [Act; 8] =
-        [Pay(Cash), Pay(Card), Pay(Qr), Act::ToReceipt, Act::Menu, Act::Help, Act::Burn, Pay(Gift)];
+    const PAYMENT: [Act; 9] =
+        [Pay(Cash), Pay(Card), Pay(Qr), Act::ToReceipt, Act::GiveBack, Act::Menu, Act::Help, Act::Burn, Pay(Gift)];
     const GO_ON: &[(&str, &str)] = &[("Enter", "key-next"), ("Esc", "key-back"), ("F1", "key-help")];
     const CHOOSE: &[(&str, &str)] = &[("1-9", "key-choose"), ("Esc", "key-back"), ("F1", "key-help")];
     let keys: &[(&str, &str)] = match stage {
         Stage::Sale => return acts(SALE.iter(), shop),
-        Stage::Payment { begun } => return acts(PAYMENT.iter().filter(|act| !begun || **act != Act::ToReceipt), shop),
+        Stage::Payment { begun } => {
+            let useless = if begun { Act::ToReceipt } else { Act::GiveBack };
+            return acts(PAYMENT.iter().filter(|act| **act != useless), shop);
+        }
         Stage::SignOn => &[
             ("Enter", "key-next"),
             ("Esc", "key-back"),
@@ -245,7 +253,7 @@ pub(crate) fn keys_of(stage: Stage, shop: &Shop) -> Vec<(String, &'static str)> 
         Stage::Expired => &[("Z", "key-close-shift"), ("F9", "key-menu"), ("Ctrl+Q", "key-leave")],
         Stage::Terminal { lost: false } => &[("Esc", "key-stop")],
         Stage::Terminal { lost: true } => {
-            &[("R", "key-resume"), ("S", "key-settle"), ("F1", "key-help"), ("Ctrl+Q", "key-leave")]
+            &[("R", "key-resume"), ("S", "key-settle"), ("F7", "key-park"), ("F1", "key-help"), ("Ctrl+Q", "key-leave")]
         }
         Stage::Waiting => &[
             ("R", "key-resume"),
@@ -258,7 +266,9 @@ pub(crate) fn keys_of(stage: Stage, shop: &Shop) -> Vec<(String, &'static str)> 
         Stage::Asking | Stage::Form | Stage::Count => GO_ON,
         Stage::Menu | Stage::List | Stage::QuickKeys => CHOOSE,
         Stage::Search => &[("Enter", "key-choose"), ("Esc", "key-back")],
-        Stage::Back => &[("+", "key-next"), ("*", "key-all"), ("-", "key-none"), ("Esc", "key-back")],
+        Stage::Back => {
+            &[("+", "key-next"), ("*", "key-all"), ("-", "key-none"), ("F8", "key-exchange"), ("Esc", "key-back")]
+        }
         Stage::Ask => &[("Enter", "key-yes"), ("Esc", "key-no")],
         Stage::Report => &[("Esc", "key-close")],
     };

@@ -8,15 +8,19 @@ mod asking;
 mod back;
 mod count;
 mod form;
+mod limits;
 mod list;
 mod menu;
 mod page;
 mod payment;
+mod run;
 mod sale;
 mod search;
 mod stage;
+mod typing;
 mod waiting;
 
+use domain::ids::ItemCode;
 use domain::reason::Reason;
 use domain::refusal::Facts;
 use std::collections::VecDeque;
@@ -25,33 +29,43 @@ use std::sync::Arc;
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use messages::v1::catalogue::Item;
 use messages::v1::receipt::Receipt;
+use messages::v1::settings::EntryLimits;
 use messages::v1::till::{Ask, TillCommand, TillError};
 use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 
 use super::entry::Entry;
 use super::shop::Shop;
+use typing::{Doubt, Typing};
 
 pub use asking::Asking;
 pub use back::Back;
 pub use count::Count;
 pub use form::{Field, FieldKind, Form, FormKind};
-pub use list::{Choices, List};
+pub(super) use limits::Unusual;
+pub use list::{Choices, List, Purpose};
 pub use menu::{Menu, MenuRow, rows};
-pub(super) use page::Page;
-pub use page::{Notice, Question, Report};
+pub use page::{Notice, Report};
+pub(super) use page::{Page, Question};
 pub use search::{FOUND_MAX, Search};
 pub use stage::Stage;
 
-/// Most unread refusals; in a longer run only the first ones are worth reading.
+/// Most unread refusals; in a longer run the oldest are dropped.
 pub const REFUSALS_MAX: usize = 20;
 
-/// A key press, a complete scan, or search results.
+/// A key press, a complete scan, or an answer of the catalogue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
     Key(KeyEvent),
+    /// A character or Enter that came while no key could act. It counts only as a part of a barcode.
+    Early(KeyEvent),
     Scan(String),
-    Found { text: String, items: Vec<Item> },
+    /// The answer to [`Action::LookUp`].
+    Known(Vec<Item>),
+    Found {
+        text: String,
+        items: Vec<Item>,
+    },
 }
 
 /// What an input or an answer leads to, at most one.
@@ -60,6 +74,8 @@ pub enum Action {
     Send(TillCommand),
     /// Look for goods; the answer is an [`Input::Found`] with the same text.
     Search(String),
+    /// Find the items that a code means. The next input must be [`Input::Known`].
+    LookUp(String),
     /// Ask the payment terminal to stop. Only its answer decides.
     CancelTerminal,
     Bell,
@@ -88,6 +104,7 @@ pub struct Refusal {
 #[derive(Clone, Debug, Default)]
 pub struct Screen {
     pub(super) shop: Arc<Shop>,
+    pub(super) limits: EntryLimits,
     pub(super) page: Page,
     /// The scroll position of the help, while it is open.
     pub(super) help: Option<usize>,
@@ -114,11 +131,29 @@ pub struct Screen {
     pub(super) sent: bool,
     /// The command in flight was typed, not scanned, so its success dismisses earlier refusals.
     by_hand: bool,
-    /// The list of receipts is wanted for reading, not for printing.
-    to_read: bool,
+    /// What the list of receipts is wanted for.
+    purpose: Purpose,
+    /// The first view of a started till has been seen.
+    started: bool,
+    typing: Typing,
+    doubt: Option<Doubt>,
+    /// The number in the command that is about to be sent needs no question any more.
+    confirmed: bool,
+    /// The item that the cashier has picked; it answers the till's question about a code that several items share.
+    chosen_item: Option<ItemCode>,
+    /// The lock screen has been given its operator's number.
+    lock_seen: bool,
+    /// The keys come from a script, which cannot read: see [`Screen::scripted`].
+    scripted: bool,
 }
 
 impl Screen {
+    /// A screen for the keys of a script, whose meaning must not depend on a shop's limits. It does not ask about large
+    /// numbers or before closing a shift, fills in no field, and Esc goes back one field at a time.
+    pub fn scripted() -> Screen {
+        Screen { scripted: true, ..Screen::default() }
+    }
+
     /// A screen with a notice that it was restarted.
     pub fn restarted() -> Screen {
         Screen { notice: Some(Notice::Plain("screen-restarted")), ..Screen::default() }
@@ -134,8 +169,9 @@ impl Screen {
         self.trouble = trouble;
     }
 
+    /// The newest unread refusal.
     pub fn refusal(&self) -> Option<&Refusal> {
-        self.refusals.front()
+        self.refusals.back()
     }
 
     pub fn refusals_unread(&self) -> usize {
@@ -152,12 +188,19 @@ impl Screen {
         self.follow(view);
         let action = match input {
             Input::Key(key) if key.kind == KeyEventKind::Release => None,
-            Input::Key(key) => self.pressed(view, key),
-            Input::Scan(data) => self.scanned(view, data),
+            Input::Key(key) => self.typed(view, key, false),
+            Input::Early(key) => self.typed(view, key, true),
+            Input::Scan(data) => self.burst(view, data),
+            Input::Known(items) => self.looked_up(view, &items),
             Input::Found { text, items } => {
                 self.found(&text, items);
                 None
             }
+        };
+        let checked = std::mem::take(&mut self.confirmed) || self.scripted;
+        let action = match action {
+            Some(Action::Send(command)) if !checked => self.check_limits(view, command),
+            action => action,
         };
         if matches!(action, Some(Action::Send(_))) {
             self.restored_read = true;
@@ -175,10 +218,21 @@ impl Screen {
         if self.sign_on.kind != kind {
             self.sign_on = Form::new(kind);
         }
+        // After a crash the customer may still be waiting for the change.
+        if !self.started && view.version > 0 && !self.scripted {
+            self.started = true;
+            self.closed = view.closed.clone().filter(|_| view.mode == TillMode::Selling);
+        }
+        // Whoever comes back to a locked till types the PIN first, so that is where the cursor must be.
+        if let Some(locked) = view.locked.as_ref().filter(|_| !self.lock_seen && !self.scripted) {
+            self.sign_on = Form::filled(kind, &locked.number.0);
+            self.sign_on.go_to(FieldKind::Pin);
+        }
+        self.lock_seen = view.locked.is_some();
         if self.selected.is_some_and(|selected| view.lines.iter().all(|line| line.line != selected)) {
             self.selected = None;
         }
-        if self.page == Page::Payment && view.lines.is_empty() {
+        if self.page == Page::Payment && view.lines.is_empty() && view.exchange.is_none() {
             self.page = Page::Base;
             self.entry.clear();
         }
@@ -194,10 +248,15 @@ impl Screen {
             self.cancelling = true;
             return Some(Action::CancelTerminal);
         }
-        if key.code == KeyCode::Esc && self.refusals.pop_front().is_some() {
+        let confirms = matches!(self.stage(view), Stage::Payment { .. } | Stage::Ask | Stage::Back | Stage::Report);
+        if key.kind == KeyEventKind::Repeat && (confirms || self.asks_yes_or_no() || self.closed.is_some()) {
+            return Some(Action::Bell);
+        }
+        // A notice is newer than the refusals and covers them, so Esc uncovers them first.
+        let covered = self.notice.take().is_some() && !self.refusals.is_empty();
+        if key.code == KeyCode::Esc && (covered || self.refusals.pop_back().is_some()) {
             return None;
         }
-        self.notice = None;
         if control && matches!(key.code, KeyCode::Char('c' | 'q')) {
             self.help = None;
             self.closed = None;
@@ -236,6 +295,9 @@ impl Screen {
     }
 
     fn key_on_report(&mut self, key: KeyEvent) -> Option<Action> {
+        if matches!(self.page, Page::Report { report: Report::Count { .. }, .. }) && count::is_recount(key) {
+            return self.open(Page::Count(Count::new(false, &self.shop.cash)));
+        }
         if let Page::Report { from, .. } = &mut self.page {
             match scrolled(*from, key.code) {
                 Some(to) => *from = to,
@@ -248,9 +310,10 @@ impl Screen {
     fn scanned(&mut self, view: &TillView, data: String) -> Option<Action> {
         match self.stage(view) {
             Stage::Stopped => return self.refuse("till_restarting", Some(data)),
-            Stage::SignOn => return self.scan_on_sign_on(data),
+            Stage::SignOn => return self.scan_on_sign_on(view, data),
             Stage::Asking => return self.scan_on_asking(data),
             Stage::Form => return self.scan_on_form(data),
+            Stage::Back => return self.scan_on_back(data),
             Stage::Sale => {}
             Stage::Payment { begun: false } => {
                 // Another item changes the total, so the amount typed so far is discarded.
@@ -266,7 +329,6 @@ impl Screen {
             Stage::Menu
             | Stage::Ask
             | Stage::List
-            | Stage::Back
             | Stage::Search
             | Stage::Count
             | Stage::QuickKeys
@@ -310,9 +372,12 @@ impl Screen {
     }
 
     fn show(&mut self, refusal: Refusal) {
-        if self.refusals.len() < REFUSALS_MAX && self.refusals.back() != Some(&refusal) {
-            self.refusals.push_back(refusal);
+        self.notice = None;
+        self.refusals.retain(|unread| *unread != refusal);
+        if self.refusals.len() == REFUSALS_MAX {
+            self.refusals.pop_front();
         }
+        self.refusals.push_back(refusal);
     }
 }
 

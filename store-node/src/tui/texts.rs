@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use chrono::TimeDelta;
-use domain::money::Money;
+use domain::money::Price;
 use domain::quantity::Quantity;
 use domain::reason::{Reason, ReasonKind};
 use domain::refusal::Facts;
@@ -16,6 +16,21 @@ static FILES: LazyLock<Files> = web::locales!("till.ftl");
 
 /// How many characters of a refused code are shown: a whole marking code would leave no room for the reason.
 const SUBJECT_CHARS_MAX: usize = 20;
+
+/// Refusals whose English sentence from the till names a line, a time or a cause that the locale files do not know.
+const DETAILED: [&str; 11] = [
+    "clock_set_back",
+    "fiscal_conflict",
+    "line_voided",
+    "locked",
+    "no_sale_now",
+    "not_stored",
+    "price_out_of_range",
+    "store_is_older",
+    "unknown_code",
+    "vat_rate_missing",
+    "void_too_much",
+];
 
 /// The texts of one language.
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +67,9 @@ impl Texts {
     /// The message for a refusal: translated by its code, or the till's own, more detailed text in English.
     pub fn refusal(&self, refusal: &Refusal) -> String {
         let sentence = match self.language {
-            Language::En if !refusal.text.is_empty() => refusal.text.clone(),
+            Language::En if DETAILED.contains(&refusal.code.as_str()) && !refusal.text.is_empty() => {
+                refusal.text.clone()
+            }
             _ => self.refusal_by_code(refusal).unwrap_or_else(|| refusal.text.clone()),
         };
         match &refusal.subject {
@@ -66,12 +83,38 @@ impl Texts {
     }
 
     fn refusal_by_code(&self, refusal: &Refusal) -> Option<String> {
-        let Facts { amount, number, reason } = &refusal.facts;
+        let Facts { amount, number, reason, name } = &refusal.facts;
+        if let Some(Reason { kind: ReasonKind::Declined, detail, .. }) = reason {
+            // The bank's own words help only if the cashier can read them.
+            let readable = !detail.is_empty() && detail.is_ascii() == (self.language == Language::En);
+            let said = self.say("refusal-card-declined");
+            return Some(if readable { format!("{said} ({detail})") } else { said });
+        }
         let detail = reason.as_ref().map(|reason| self.reason(reason)).unwrap_or_default();
         let amount = amount.map(|amount| self.money(amount)).unwrap_or_default();
-        let args =
-            [("detail", detail.into()), ("number", number.unwrap_or_default().into()), ("amount", amount.into())];
+        let args = [
+            ("detail", detail.into()),
+            ("number", number.unwrap_or_default().into()),
+            ("percent", self.percent(number.unwrap_or_default()).into()),
+            ("amount", amount.into()),
+            ("name", name.clone().unwrap_or_default().into()),
+        ];
         self.words().find_with(&format!("refusal-{}", refusal.code.replace('_', "-")), args)
+    }
+
+    /// A note about a recalled receipt. The till sends English sentences, which scripts compare; the usual two are
+    /// translated.
+    pub fn note(&self, note: &str) -> String {
+        let repriced = || {
+            let (name, prices) = note.rsplit_once(": ")?;
+            let (old, new) = prices.split_once(" is now ")?;
+            let args = [("name", name.into()), ("old", self.grouped(old).into()), ("new", self.grouped(new).into())];
+            Some(self.say_with("notes-price", args))
+        };
+        match note.split_once(" is left out").filter(|_| self.language != Language::En) {
+            Some((name, _)) => self.say_with("notes-left-out", [("name", name.into())]),
+            None => repriced().unwrap_or_else(|| note.to_owned()),
+        }
     }
 
     /// Why a device failed: translated by kind, or the driver's own message.
@@ -85,12 +128,37 @@ impl Texts {
     }
 
     /// 1,234.56 or 1 234,56.
-    pub fn money(&self, money: Money) -> String {
-        self.grouped(&money.to_string())
+    pub fn money(&self, money: impl Into<Price>) -> String {
+        self.grouped(&money.into().to_string())
     }
 
     pub fn quantity(&self, quantity: Quantity) -> String {
         self.grouped(&quantity.to_string())
+    }
+
+    /// 7.5 for 750.
+    pub fn percent(&self, hundredths: i64) -> String {
+        self.quantity(Quantity::from_thousandths(hundredths.saturating_mul(10)))
+    }
+
+    /// A plain number ("2100000.00") as people say it: "2 million 100 thousand".
+    pub fn in_words(&self, plain: &str) -> String {
+        const ORDERS: [(u64, &str); 3] = [(1_000_000_000, "billions"), (1_000_000, "millions"), (1_000, "thousands")];
+        let (whole, decimals) = plain.split_once('.').unwrap_or((plain, ""));
+        let Ok(mut rest) = whole.parse::<u64>() else { return self.grouped(plain) };
+        let mut words = Vec::new();
+        for (order, key) in ORDERS {
+            if rest >= order {
+                words.push(self.say_with(key, [("n", (rest / order).into())]));
+            }
+            rest %= order;
+        }
+        if decimals.contains(|digit| digit != '0') {
+            words.push(self.grouped(&format!("{rest}.{decimals}")));
+        } else if rest > 0 || words.is_empty() {
+            words.push(rest.to_string());
+        }
+        words.join(" ")
     }
 
     fn grouped(&self, plain: &str) -> String {

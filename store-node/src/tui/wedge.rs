@@ -1,7 +1,7 @@
 //! Separates scans from typing: timed keys in, scans and keys out.
 //!
 //! The framing itself is in [`devices::scanner`]. This module translates keys, corrects scans typed on a Cyrillic
-//! layout, and debounces action keys, though never inside a scan.
+//! layout, and debounces action keys and marks their quick repeats, though never inside a scan.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -14,6 +14,9 @@ use super::screen::Input;
 
 /// The same action key again within this time is contact bounce: nobody presses `+` twice that fast.
 pub const BOUNCE: Duration = Duration::from_millis(30);
+
+/// The same action key again within this time is marked as [`KeyEventKind::Repeat`], which confirms nothing.
+pub const REPEAT: Duration = Duration::from_millis(300);
 
 /// The separator of GS1 codes, which some scanners type as Ctrl+].
 const GROUP_SEPARATOR: char = '\u{1D}';
@@ -81,7 +84,7 @@ impl Wedge {
                     // Only what a scanner may type is held; every other key passes at once.
                     let is_held = matches!(key, scanner::Key::Char(_) | scanner::Key::Control(_));
                     let key = if is_held { self.held.pop_front() } else { pressed.map(|key| (key, now)) };
-                    out.extend(key.filter(|(key, at)| !self.bounced(key, *at)).map(|(key, _)| Input::Key(key)));
+                    out.extend(key.and_then(|(key, at)| self.debounced(key, at)).map(Input::Key));
                 }
             }
         }
@@ -101,12 +104,14 @@ impl Wedge {
         u64::try_from(at.saturating_duration_since(self.since).as_millis()).unwrap_or(u64::MAX)
     }
 
-    fn bounced(&mut self, key: &KeyEvent, at: Instant) -> bool {
+    fn debounced(&mut self, key: KeyEvent, at: Instant) -> Option<KeyEvent> {
         let acts = matches!(key.code, KeyCode::Enter | KeyCode::Delete | KeyCode::F(_) | KeyCode::Char('+' | '-'));
-        let again =
-            self.acted.is_some_and(|(code, before)| code == key.code && at.saturating_duration_since(before) <= BOUNCE);
-        self.acted = acts.then_some((key.code, at));
-        acts && again
+        let before = std::mem::replace(&mut self.acted, acts.then_some((key.code, at)));
+        match before.filter(|(code, _)| *code == key.code).map(|(_, before)| at.saturating_duration_since(before)) {
+            Some(gap) if gap <= BOUNCE => None,
+            Some(gap) if gap <= REPEAT => Some(KeyEvent { kind: KeyEventKind::Repeat, ..key }),
+            _ => Some(key),
+        }
     }
 }
 
@@ -134,9 +139,11 @@ fn understood(key: &KeyEvent) -> Option<(KeyEvent, scanner::Key)> {
     })
 }
 
-fn character(key: &KeyEvent) -> Option<char> {
+/// The character of a code that a key stands for.
+pub(super) fn character(key: &KeyEvent) -> Option<char> {
     match key.code {
         KeyCode::Char(']') if key.modifiers.contains(KeyModifiers::CONTROL) => Some(GROUP_SEPARATOR),
+        _ if key.modifiers.contains(KeyModifiers::CONTROL) => None,
         code => code.as_char(),
     }
 }

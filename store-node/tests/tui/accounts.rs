@@ -1,12 +1,14 @@
 //! Customers' accounts on the cashier's screen: who it is, points, gift cards.
 
 use domain::money::Money;
+use domain::receipt::account::MovementKind;
 use domain::tender::{TenderKind, Wallet};
-use messages::v1::accounts::{Customer, DeclineCode, Declined, Identified, WalletState};
+use messages::v1::accounts::{AccountOperation, Customer, DeclineCode, Declined, Identified, WalletState};
+use messages::v1::receipt::{ReceiptPoints, Tender};
 use messages::v1::till::{Answer, Ask, Taken, TillCommand, TillReply};
 use messages::v1::view::{CustomerAccount, TillView};
 
-use super::fixture::{Fingers, asks, money, sale};
+use super::fixture::{Fingers, asks, closed, empty, money, sale};
 use super::frames::check;
 
 fn customer(online: bool) -> Identified {
@@ -19,6 +21,9 @@ fn customer(online: bool) -> Identified {
         expiring: None,
         earned: None,
         given: Vec::new(),
+        owed: None,
+        loaded: false,
+        valid_until: None,
     };
     Identified::Customer(Box::new(Customer {
         owner: 5,
@@ -79,4 +84,28 @@ async fn a_gift_card_that_is_sold_has_its_number() {
     assert_eq!(Fingers::on(view).press("9900000000000001<Enter>").await, [answer("9900000000000001")]);
     let gift = TillCommand::Pay { tender: TenderKind::Gift, amount: money("581.08"), number: Some("99".into()) };
     assert_eq!(Fingers::on(sale()).press("<+><F5>99<Enter>").await, [gift]);
+}
+
+#[tokio::test]
+async fn the_closing_screen_names_the_tenders_the_points_and_what_is_left_on_a_gift_card() {
+    let mut receipt = closed(&sale(), "600");
+    receipt.tenders = vec![Tender::new(TenderKind::Gift, money("500")), Tender::new(TenderKind::Cash, money("100"))];
+    let points = ReceiptPoints { earned: money("58"), balance: Some(money("1298")), ..ReceiptPoints::default() };
+    receipt.points = Some(Box::new(points));
+    receipt.accounts = vec![AccountOperation {
+        operation: uuid::Uuid::nil(),
+        kind: MovementKind::Spend,
+        owner: 6,
+        number: "9900000000000017".into(),
+        wallet: Wallet::Gift,
+        asset: 2,
+        amount: money("500"),
+        lots: Vec::new(),
+        of: None,
+        left: Some(money("1500")),
+    }];
+    let mut fingers = Fingers::on(sale());
+    fingers.press_with("+100<Enter>", Ok(TillReply { receipt: Some(Box::new(receipt)), ..TillReply::default() })).await;
+    fingers.view = empty().into();
+    check("change_accounts", &fingers);
 }

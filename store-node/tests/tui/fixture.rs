@@ -15,7 +15,7 @@ use messages::v1::catalogue::Item;
 use messages::v1::document::{ShiftTotals, TenderTotal};
 use messages::v1::receipt::{FoundReceipt, Receipt, ReceiptLine, ReturnedLine, Tender};
 use messages::v1::settings::{Bindings, CashRules, QuickKey, QuickKeys};
-use messages::v1::till::{Ask, TillCommand, TillError, TillReply};
+use messages::v1::till::{Ask, ItemShown, TillCommand, TillError, TillReply};
 use messages::v1::view::{Light, TillMode, TillView};
 use store_node::tui::keys::{self, Keyboard, Outcome};
 use store_node::tui::shop::Shop;
@@ -43,7 +43,7 @@ pub(crate) fn line(number: u32, name: &str, of: &str, price: &str) -> ReceiptLin
         code: ItemCode(format!("{number:06}")),
         name: name.to_owned(),
         quantity,
-        unit_price,
+        unit_price: unit_price.into(),
         discount: Money::ZERO,
         amount: line_amount(unit_price, quantity),
         vat_rate: VatRate::percent(10),
@@ -95,6 +95,11 @@ pub(crate) fn empty() -> TillView {
         parked: 0,
         account: None,
         disk_percent: None,
+        closed: None,
+        returned: None,
+        exchange: None,
+        approval: None,
+        unsettled: None,
     }
 }
 
@@ -147,6 +152,7 @@ pub(crate) fn closed(view: &TillView, given: &str) -> Receipt {
         of_fiscal: None,
         customer: view.customer.clone(),
         discounts: Vec::new(),
+        reductions: Vec::new(),
         approvals: Vec::new(),
         recalled: None,
         accounts: Vec::new(),
@@ -196,7 +202,7 @@ pub(crate) struct Fingers {
 
 impl Fingers {
     pub(crate) fn on(view: TillView) -> Fingers {
-        Fingers { keyboard: Keyboard::default(), view: Arc::new(view) }
+        Fingers { keyboard: Keyboard::of_cashier(look_up), view: Arc::new(view) }
     }
 
     /// Press keys; every command is answered with `answer`.
@@ -249,6 +255,34 @@ pub(crate) fn done() -> Result<TillReply, TillError> {
 
 pub(crate) fn item(code: &str, name: &str, price: &str) -> Item {
     Item::new(ItemCode(code.to_owned()), name.to_owned(), money(price), VatRate::percent(10))
+}
+
+/// The short form of UPC-E, which has no check digit.
+pub(crate) const SHORT_BARCODE: &str = "425261";
+
+/// A catalogue of cheese by weight, and of milk under many barcodes.
+pub(crate) fn look_up(code: &str) -> Vec<Item> {
+    match code {
+        "CHEESE" => vec![Item { unit: Unit::Kilogram, ..item(code, "Сыр", "749") }],
+        _ if code == SHORT_BARCODE || code.starts_with("4600000") => {
+            vec![Item { barcodes: vec![code.into()], ..item("MILK", "Молоко", "89.90") }]
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The question about a code that is also another item's barcode.
+pub(crate) fn two_items() -> Ask {
+    let shown = |code: &str, name: &str, price: &str| ItemShown {
+        code: ItemCode(code.into()),
+        name: name.into(),
+        price: price.parse().unwrap(),
+        unit: Unit::Piece,
+        barcode: String::new(),
+    };
+    Ask::Item {
+        code: "000101".into(), items: vec![shown("000101", "Пакет", "7"), shown("SCREW", "Шуруп", "1.195")]
+    }
 }
 
 /// A sale of three lines of which one piece of the first came back already.

@@ -9,7 +9,7 @@ use domain::tender::TenderKind;
 use messages::v1::receipt::Tender;
 use messages::v1::till::{TillError, TillReply};
 use messages::v1::view::{Light, TillMode, TillView};
-use ratatui::style::Modifier;
+use ratatui::style::{Color, Modifier};
 use store_node::tui::display::{Display, Headless, Shown};
 use store_node::tui::model::ViewModel;
 use store_node::tui::texts::{Language, Texts};
@@ -21,6 +21,11 @@ fn shown(fingers: &Fingers, language: Language, width: u16, height: u16, busy: O
     let model = ViewModel::of(fingers.keyboard.screen(), &fingers.view, &Texts::new(language), now(), busy);
     display.draw(&model).unwrap();
     frames.borrow().clone()
+}
+
+/// The frame in the smallest window.
+pub(crate) fn text(fingers: &Fingers, language: Language) -> String {
+    shown(fingers, language, 80, 24, None).text()
 }
 
 pub(crate) fn check_sized(name: &str, fingers: &Fingers, width: u16, height: u16, busy: Option<Duration>) {
@@ -138,7 +143,7 @@ async fn reports() {
     let short = TillReply { over_short: Some(money("-41.30")), ..reply };
     fingers.press_with("<Esc><F9>57800<Enter>", Ok(short.clone())).await;
     check("report_count", &fingers);
-    fingers.press_with("<Esc><F9>47800<Enter>", Ok(short)).await;
+    fingers.press_with("<Esc><F9>47800<Enter>z", Ok(short)).await;
     check("report_z", &fingers);
 }
 
@@ -186,7 +191,22 @@ fn voided_lines_are_struck_through_and_colours_are_not_alone() {
     let struck = |row: u16, column: u16| frame.buffer[(column, row)].modifier.contains(Modifier::CROSSED_OUT);
     assert!(struck(4, 8) && !struck(3, 8), "the third line is voided, the second is not");
     assert!(frame.text().contains("сторно"));
-    assert!(frame.text().contains("фискальный ●") && frame.text().contains("сервер ○"));
+    assert!(frame.text().contains("ККТ ●") && frame.text().contains("сервер ○"));
+}
+
+#[tokio::test]
+async fn nothing_is_white_or_grey_on_the_terminals_own_background() {
+    for keys in ["", "<F9>", "+500", "*"] {
+        let frame = shown(&pressed(sale(), keys).await, Language::En, 132, 43, None);
+        let mut plain = frame.buffer.content.iter().filter(|cell| cell.bg == Color::Reset);
+        assert!(plain.all(|cell| !matches!(cell.fg, Color::White | Color::Gray | Color::Black)), "{keys}");
+    }
+}
+
+#[test]
+fn a_till_without_a_fiscal_device_does_not_show_a_working_one() {
+    let fiscal = Light { works: true, since: None, reason: Some("none_here".into()) };
+    assert!(text(&Fingers::on(TillView { fiscal, ..sale() }), Language::Uk).contains("РРО ○ немає"));
 }
 
 #[test]

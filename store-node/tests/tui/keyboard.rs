@@ -140,7 +140,7 @@ async fn the_menu() {
         ("<F9>21500<Enter>сдача<Enter>", cash_moved(CashKind::Pickup)),
         ("<F9>22500<Enter>сдача<Enter>", cash_moved(CashKind::PaidOut)),
         ("<F9>3", TillCommand::ReportX),
-        ("<F9>47841.30<Enter>", TillCommand::CloseShift { counted: Some(money("7841.30").into()) }),
+        ("<F9>47841.30<Enter>", TillCommand::Count { counted: money("7841.30").into() }),
         ("<F9>57841,30<Enter>", TillCommand::Count { counted: money("7841.30").into() }),
         ("<F9><Down><Down><Down><Down><Enter>0<Enter>", TillCommand::Count { counted: money("0").into() }),
         ("<F9><Up><Enter>3", TillCommand::SignOff),

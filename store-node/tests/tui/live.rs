@@ -51,7 +51,7 @@ fn retail_s30_a_double_press_on_the_payment_screen_makes_one_receipt() {
             let mut till = Till::open().await;
             till.scanner("4600000000015<Enter>").await;
             till.sees("Item 4600000000015").await;
-            till.fingers("<+>").await;
+            till.press("<+>", Duration::from_millis(400)).await;
             till.sees("TO PAY").await;
             till.press(keys, Duration::from_millis(30)).await;
             till.sees("CLOSED").await;

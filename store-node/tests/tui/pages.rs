@@ -4,8 +4,9 @@ use devices::terminal::TerminalError;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::refusal::Refusal;
+use domain::tender::TenderKind;
 use messages::v1::catalogue::Unit;
-use messages::v1::receipt::ManualDiscount;
+use messages::v1::receipt::{ManualDiscount, Tender};
 use messages::v1::till::{Ask, ItemShown, TillReply};
 use messages::v1::view::{TillMode, TillView};
 use store_node::tui::screen::Input;
@@ -28,9 +29,6 @@ async fn questions_of_the_till() {
     let range = Ask::Price { name: "Букет".into(), from: money("100"), to: money("9000") };
     check("asks_price", &asked(range).await);
     check("asks_quantity", &asked(Ask::Quantity { name: "Яблоки".into() }).await);
-    let mut fingers = asked(Ask::Approval { right: "close_with_difference".into() }).await;
-    fingers.press("9<Enter>12<F4>").await;
-    check("asks_approval", &fingers);
     let mut fingers = asked(Ask::Age { years: 18, name: "Пиво светлое 0,5 л".into() }).await;
     fingers.scan_with("4600000000022", Ok(TillReply::default())).await;
     check("asks_age_scanned", &fingers);
@@ -53,8 +51,8 @@ async fn terminals_and_devices() {
 
 #[tokio::test]
 async fn a_till_that_is_locked() {
-    check("locked", &Fingers::on(locked(false)));
-    check("locked_break", &Fingers::on(locked(true)));
+    check("locked", &pressed(locked(false), "12").await);
+    check("locked_break", &pressed(locked(true), "<Up>").await);
 }
 
 #[tokio::test]
@@ -87,13 +85,14 @@ async fn lists_and_figures() {
     let mut back = with_sale().await;
     back.press("<Enter>1").await;
     check("back", &back);
-    back.press("<Esc><+>").await;
+    let refund = vec![Tender::new(TenderKind::Card, money("55")), Tender::new(TenderKind::Cash, money("34.90"))];
+    back.press_with("<Esc><+>", Ok(TillReply { refund: Some(refund), ..TillReply::default() })).await;
     check("back_pay", &back);
     check("count_pieces", &pressed(empty(), "<F9>5<Down>2<Enter><Enter><Enter>3").await);
     let shown = ItemShown {
         code: domain::ids::ItemCode("000104".into()),
         name: "Сыр «Российский»".into(),
-        price: money("749"),
+        price: money("749").into(),
         unit: Unit::Kilogram,
         barcode: "4600000000046".into(),
     };

@@ -87,9 +87,9 @@ async fn a_supervisor_signs_for_the_act_and_the_act_goes_on() {
     assert_eq!(fingers.press("<Esc>4321<Enter>брак<Enter>").await, [approve("9", "4321")]);
 
     let mut fingers = asked(approval()).await;
-    fingers.press("<F4>").await;
-    assert_eq!(scanned(&mut fingers, "CARD-9").await, [], "a card fills the form and sends nothing");
-    assert_eq!(fingers.press("брак<Enter>").await, [approve("CARD-9", "")]);
+    let badge =
+        TillCommand::Approve { operator: OperatorNumber("CARD-9".into()), pin: String::new(), reason: String::new() };
+    assert_eq!(scanned(&mut fingers, "CARD-9").await.into_iter().filter_map(command).collect::<Vec<_>>(), [badge]);
     assert_eq!(asked(approval()).await.press("<Esc>").await, [TillCommand::Decline]);
 }
 

@@ -71,7 +71,6 @@ fn a_code_answers_what_a_burst_would_answer_and_nothing_else() {
     check(asking(Ask::Age { years: 18, name: name() }), ("", "Age 18+"), "", refused, &[]);
     let approval = || asking(Ask::Approval { right: "cancel_receipt".into() });
     check(approval(), ("", "A supervisor must allow this"), "", refused, &[]);
-    check(approval(), ("<F4>", "card now"), "", CODE, &[]);
     check(sale(), ("<+><F5>", "gift card"), "", CODE, &[]);
     check(sale(), ("<Ctrl+O>", "Open the drawer"), "", "NOT added", &[]);
 }

@@ -24,7 +24,7 @@ use store_node::tui::model::ViewModel;
 use store_node::tui::{CashierScreen, Language, Scanned, ScreenOptions};
 use tokio::sync::{mpsc, watch};
 
-use super::fixture::{closed, empty, line, refused, refused_by, sum};
+use super::fixture::{closed, empty, line, look_up, refused, refused_by, sum};
 
 /// As long as anything here may take on a busy machine.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
@@ -178,7 +178,11 @@ impl Till {
             "till/3/screen",
             till.reference(),
             seen,
-            ScreenOptions { language: Language::En, ..options },
+            ScreenOptions {
+                language: Language::En,
+                look_up: Some(Arc::new(|code| Box::pin(std::future::ready(look_up(&code))))),
+                ..options
+            },
             quit_sender,
             typed,
             move || Box::new(Fragile { inner: headless.clone(), breaks: breaking.clone() }),

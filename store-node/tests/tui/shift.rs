@@ -103,14 +103,14 @@ fn a_cashier_works_a_whole_shift() {
         till.press("<F7>", "Parked receipts").await;
         till.press("1", "Vase").await;
         till.press("<Ctrl+L>", "The till is locked").await;
-        till.press("7<Enter><Enter>", "Vase").await;
+        till.press("<Enter>", "Vase").await;
         till.press("10DI<Enter>scratched<Enter>", "discount −70.00").await;
         till.press("<+>100<F2>", "TO PAY").await;
         till.press("<+>", "CLOSED").await;
         till.press("<Esc>", "scan, or key a code").await;
 
         till.press("<F8>11<Enter>", "Return of receipt 00000001").await;
-        till.press("<Enter><+><+>", "TO GIVE BACK").await;
+        till.press("<Down><Up><Enter><+><F12>", "CASH TO GIVE BACK").await;
         till.press("<Esc>", "scan, or key a code").await;
 
         till.press("<F9>7", "Journal").await;
@@ -121,7 +121,7 @@ fn a_cashier_works_a_whole_shift() {
         till.press("<F9>8", "The training is over").await;
         till.press("<F9>5<Down>1<+><Enter>", "Counted").await;
         till.sees("a count", "Over").await;
-        let report = till.press("<Esc><F9>42030<Enter>", "The shift is closed").await;
+        let report = till.press("<Esc><F9>42030<Enter>z", "The shift is closed").await;
         assert!(report.contains("Sales: 3") && report.contains("Returns: 1"), "{report}");
         till.press("<Esc>", "Open the shift").await;
         till.screen.shutdown().await;

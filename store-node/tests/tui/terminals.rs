@@ -24,7 +24,12 @@ pub(crate) fn lost() -> TillView {
 }
 
 pub(crate) fn locked(break_: bool) -> TillView {
-    let locked = Locked { operator: "Иванова А.".into(), since: at("2026-11-25T13:53:00+03:00"), break_ };
+    let locked = Locked {
+        operator: "Иванова А.".into(),
+        number: domain::ids::OperatorNumber("7".into()),
+        since: at("2026-11-25T13:53:00+03:00"),
+        break_,
+    };
     TillView { mode: TillMode::Locked, locked: Some(locked), ..sale() }
 }
 
@@ -72,7 +77,7 @@ async fn a_shift_that_is_too_old_is_closed_with_one_key_and_one_yes() {
     assert_eq!(Fingers::on(expired()).press("я<Enter>").await, [close]);
     assert_eq!(Fingers::on(expired()).press("z<Esc>").await, []);
     let counted = TillCommand::CloseShift { counted: Some(money("100").into()) };
-    assert_eq!(Fingers::on(expired()).press("<F9>4100<Enter>").await, [counted]);
+    assert_eq!(Fingers::on(expired()).press("<F9>4100<Enter>z").await[1..], [counted]);
     let open = TillView { shift_expired: true, ..sale() };
     assert_eq!(Fingers::on(open).press("<F9>9<Enter>").await, [TillCommand::Cancel]);
     let outcomes = Fingers::on(expired()).scan_with("4600000000015", done()).await;
@@ -82,8 +87,8 @@ async fn a_shift_that_is_too_old_is_closed_with_one_key_and_one_yes() {
 #[tokio::test]
 async fn a_locked_till_wants_its_operator() {
     let sign_on = TillCommand::SignOn { operator: domain::ids::OperatorNumber("7".into()), pin: "1234".into() };
-    assert_eq!(Fingers::on(locked(false)).press("7<Enter>1234<Enter>").await, [sign_on]);
-    assert_eq!(Fingers::on(locked(true)).press("<F9>9<Enter><Esc>").await, [], "there is no menu");
+    assert_eq!(Fingers::on(locked(false)).press("1234<Enter>").await, [sign_on]);
+    assert_eq!(Fingers::on(locked(true)).press("<F9>3<Esc>").await, [], "there is no menu");
 }
 
 #[tokio::test]

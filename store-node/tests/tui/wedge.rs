@@ -62,7 +62,9 @@ fn a_bouncing_contact_is_one_press_and_a_held_arrow_is_many() {
     assert_eq!(typed("<+><+>", bounce), keys("<+>"));
     assert_eq!(typed("<Enter><Enter>", bounce), keys("<Enter>"));
     assert_eq!(typed("<Down><Down>", bounce), keys("<Down><Down>"));
-    assert_eq!(typed("<+><+>", Duration::from_millis(200)), keys("<+><+>"));
+    let quick = typed("<+><+>", Duration::from_millis(300));
+    assert!(matches!(quick[..], [_, Input::Key(second)] if second.is_repeat()), "{quick:?}");
+    assert_eq!(typed("<+><+>", Duration::from_millis(301)), keys("<+><+>"));
 }
 
 #[test]

@@ -33,6 +33,13 @@ fn no_two_actions_of_a_place_share_a_name_a_key_or_a_word() {
     assert_eq!(names.len(), actions::ALL.len());
 }
 
+#[test]
+fn the_manual_lists_every_action_that_a_key_can_be_bound_to() {
+    let (_, listed) = include_str!("../../../deploy/TILL-SETTINGS.md").split_once("\nActions: ").unwrap();
+    let listed: BTreeSet<_> = listed.split("\n\n").next().unwrap().split('`').skip(1).step_by(2).collect();
+    assert_eq!(listed, actions::ALL.iter().map(|known| known.name).collect());
+}
+
 #[tokio::test]
 async fn a_word_does_what_its_key_does() {
     let discount =
@@ -72,7 +79,9 @@ async fn a_word_does_what_its_key_does() {
         ("ит<Enter>бн<Enter>", pay(TenderKind::Card, "581.08")),
         ("TL<Enter>СБП<Enter>", pay(TenderKind::Qr, "581.08")),
         ("<+><F3>", pay(TenderKind::Qr, "581.08")),
-        ("<+><F8>", TillCommand::GiveBack),
+        ("<+><F8>", TillCommand::UndoTender),
+        ("<F5>6<Enter>", TillCommand::RemoveDiscount { line: Some(4) }),
+        ("<F8>6<Enter>", TillCommand::CancelExchange),
         ("<+>лс<Enter>", pay(TenderKind::Prepaid, "581.08")),
         ("<+><F6>", pay(TenderKind::Credit, "581.08")),
     ] {

@@ -25,8 +25,7 @@ pub(super) async fn a_void_stays_in_sight(desk: &mut Desk) {
     desk.scan(BREAD, "2 Bread 1 45.50 45.50").await;
     desk.scan(BAG, "3 Bag 1 7.00 7.00").await;
     desk.till.press("-").await;
-    desk.till.shows("Void line 3?").await;
-    desk.till.press("-").await;
+    desk.till.answer("Void line 3?", "-").await;
     desk.till.shows("3 Bag 1 7.00 void").await;
     desk.till.shows("2 lines").await;
     // Not twice.
@@ -168,7 +167,7 @@ pub(super) async fn a_sale_in_ukrainian(shop: &Shop, counter: &Counter) -> Termi
     till.press("\r").await;
     till.shows("ЧЕК 00000001 ЗАКРИТО").await;
     till.shows("разом 89,90").await;
-    till.shows("отримано 100,00").await;
+    till.shows("готівка 100,00").await;
     till.shows("усе надіслано").await;
     till
 }

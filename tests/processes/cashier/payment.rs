@@ -18,9 +18,9 @@ pub(super) async fn a_double_press_pays_once(desk: &mut Desk) {
     // nor the one that takes the money.
     desk.till.press("\r\r").await;
     desk.closed("349.00").await;
-    desk.till.shows("given 400.00").await;
+    desk.till.shows("paid: cash 400.00").await;
     desk.scan(MILK, "1 Milk 1 89.90 89.90").await;
-    desk.till.pay("++").await;
+    desk.till.pay(&CASH.repeat(2)).await;
     desk.closed("89.90").await;
     assert_eq!(desk.documents(), documents + 2);
 }
@@ -49,7 +49,7 @@ pub(super) async fn a_terminal_that_hangs_is_stopped(desk: &mut Desk) {
     desk.till.press("+").await;
     desk.till.press("\r").await;
     desk.till.press(ESC).await;
-    desk.till.refuses("the payment terminal: ").await;
+    desk.till.refuses("terminal: ").await;
     desk.till.shows(" PAYMENT ").await;
     assert_eq!(desk.documents(), documents);
     desk.terminal().fault("none");

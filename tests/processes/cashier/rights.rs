@@ -1,13 +1,13 @@
 //! What a cashier may not do alone, and a till that is locked.
 
 use super::Desk;
-use crate::processes::terminal::{BAG, BREAD, COFFEE, CTRL_L, F5, MILK};
+use crate::processes::terminal::{BAG, BREAD, COFFEE, CTRL_L, F5, MILK, UP};
 
 /// Scenario 12: 10 % where 5 % is allowed. The supervisor's approval works once.
 pub(super) async fn a_discount_asks_each_time(desk: &mut Desk) {
     desk.scan(COFFEE, "1 Coffee 1 349.00 349.00").await;
     a_tenth_off(desk).await;
-    desk.approve("give such a discount").await;
+    desk.approve("give a discount, 10 %").await;
     desk.till.shows("1 Coffee 1 349.00 314.10").await;
     desk.till.shows("discount −34.90").await;
     desk.scan(COFFEE, "2 Coffee 1 349.00 349.00").await;
@@ -17,7 +17,7 @@ pub(super) async fn a_discount_asks_each_time(desk: &mut Desk) {
     for field in ["3\r", "3333\r", "seen\r"] {
         desk.till.press(field).await;
     }
-    desk.till.refuses("may not do this").await;
+    desk.till.refuses("Maria Popova may not give 10 %").await;
     desk.till.shows("A supervisor must allow this").await;
     desk.till.back_to("2 Coffee 1 349.00 349.00").await;
     desk.till.press("-").await;
@@ -62,13 +62,15 @@ pub(super) async fn a_locked_till_keeps_its_receipt(desk: &mut Desk) {
     // Nothing can be sold meanwhile, not even with a scanner.
     desk.till.press(&format!("{MILK}\r{MILK}\r")).await;
     desk.till.refuses("NOT added").await;
-    desk.till.back_to("▸ Operator number _").await;
+    desk.till.press(UP).await;
+    desk.till.shows("▸ Operator number _").await;
     for field in ["3\r", "3333\r"] {
         desk.till.press(field).await;
     }
     desk.till.refuses("the till is locked by Anna Ivanova").await;
     desk.till.shows(" LOCKED ").await;
-    desk.till.back_to("▸ Operator number _").await;
+    desk.till.press(UP).await;
+    desk.till.shows("▸ Operator number _").await;
     for field in ["1\r", "0000\r"] {
         desk.till.press(field).await;
     }

@@ -10,12 +10,12 @@ const ANOTHER: &str = "01046000000000842177777\x1d93abcd";
 /// Scenario 47.
 pub(super) async fn a_marked_bottle(desk: &mut Desk) {
     desk.till.scan(WATER).await;
-    desk.till.shows("Scan the code of the unit itself").await;
+    desk.till.shows("Scan the square marking code").await;
     // Scanning the shelf code again does not help.
     desk.till.scan(WATER).await;
     desk.till.refuses("this is not the code").await;
     desk.till.scan(BOTTLE).await;
-    desk.till.hides("Scan the code of the unit itself").await;
+    desk.till.hides("Scan the square marking code").await;
     desk.till.shows("1 Water 1 64.90 64.90").await;
     desk.till.scan(BOTTLE).await;
     desk.till.refuses("this unit is on the receipt").await;
@@ -24,7 +24,7 @@ pub(super) async fn a_marked_bottle(desk: &mut Desk) {
     desk.till.press("-").await;
     desk.till.shows("Void line 2?").await;
     desk.till.press("\r").await;
-    desk.till.shows("Scan the code of the unit itself").await;
+    desk.till.shows("Scan the square marking code").await;
     desk.till.scan(BOTTLE).await;
     desk.till.refuses("this is not the code").await;
     desk.till.scan(ANOTHER).await;

@@ -82,11 +82,11 @@ pub(super) async fn goods_come_back_up_to_what_was_sold(desk: &mut Desk) {
     find(desk, sale).await;
     desk.till.shows("1 Desk light 0 / 1").await;
     desk.till.press("2\r").await;
-    desk.till.refuses("not so much can still be returned").await;
+    desk.till.refuses("more than is left to return").await;
     take_back(desk, "1", "830.00").await;
 
     find_form(desk, sale).await;
-    desk.till.refuses("everything of this receipt came back already").await;
+    desk.till.refuses("everything on this receipt is already returned").await;
 }
 
 async fn find_form(desk: &mut Desk, sale: u64) {
@@ -126,7 +126,7 @@ pub(super) async fn the_count_is_blind(desk: &mut Desk) {
 
     // Only a supervisor may see how much should be there.
     desk.menu("3").await;
-    desk.till.shows("Missing right: see what the drawer should hold.").await;
+    desk.till.shows("To approve: see what the drawer should hold.").await;
     desk.till.press(ESC).await;
     desk.till.hides("A supervisor must allow this").await;
     desk.menu("5").await;
@@ -140,7 +140,10 @@ pub(super) async fn the_count_is_blind(desk: &mut Desk) {
     desk.menu("4").await;
     count(desk, "Close shift (Z)").await;
     desk.till.press("\r").await;
-    desk.approve("close with such a difference").await;
+    desk.till.shows("Close the shift?").await;
+    assert!(!desk.till.has("expected") && !desk.till.has("Short"), "{}", desk.till.screen());
+    desk.till.press("z").await;
+    desk.approve("close the shift with a cash difference").await;
     desk.till.shows("The shift is closed").await;
     desk.till.shows("Cash expected 32,900.00").await;
     desk.till.shows("Short 50.00").await;

@@ -8,9 +8,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chrono::Local;
-use crossterm::event::KeyCode;
+use crossterm::event::{KeyCode, KeyEventKind};
 use futures_util::StreamExt;
 use futures_util::future::{FutureExt, LocalBoxFuture, OptionFuture};
+use messages::v1::catalogue::Item;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
@@ -25,7 +26,7 @@ use crate::tui::model::ViewModel;
 use crate::tui::screen::{Action, Failure, Input, Screen, Stage};
 use crate::tui::shop::Shop;
 use crate::tui::texts::Texts;
-use crate::tui::wedge::Wedge;
+use crate::tui::wedge::{Wedge, character};
 
 /// Most keys and scans queued while a command is in flight: half a minute of the fastest scanning.
 const INPUTS_MAX: usize = 256;
@@ -41,6 +42,9 @@ const VIEW_WITHIN: Duration = Duration::from_millis(50);
 
 /// Nobody reads and answers a prompt this fast: a key pressed sooner was meant for something else.
 const READ_MIN: Duration = Duration::from_millis(300);
+
+/// A look-up takes a millisecond; after this long the code counts as unknown.
+const LOOK_UP_WITHIN: Duration = Duration::from_secs(2);
 
 /// A till publishes a view within moments of starting; after this long we assume that it cannot start.
 const SILENT_MAX: Duration = Duration::from_secs(5);
@@ -72,6 +76,10 @@ pub(super) struct Session {
     inputs: VecDeque<Input>,
     on_its_way: Option<OnItsWay>,
     finding: Finding,
+    /// A look-up that the next input waits for.
+    looking: Option<LocalBoxFuture<'static, Vec<Item>>>,
+    /// A character did not fit into the queue, so the rest of its code is dropped too.
+    overflowed: bool,
     stale: bool,
     drawn_at: Option<Instant>,
     /// When the oldest scan whose line is not drawn yet was sent.
@@ -103,6 +111,8 @@ impl Session {
             screen: if again { Screen::restarted() } else { Screen::default() },
             inputs: VecDeque::new(),
             on_its_way: None,
+            looking: None,
+            overflowed: false,
             stale: true,
             drawn_at: None,
             scan_shown_next: None,
@@ -125,6 +135,7 @@ impl Session {
         clock.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             while self.on_its_way.is_none()
+                && self.looking.is_none()
                 && let Some(input) = self.inputs.pop_front()
             {
                 if self.take(input)? {
@@ -134,9 +145,14 @@ impl Session {
             let settle_at = self.wedge.deadline();
             let draw_at = self.draw_at();
             let answer = OptionFuture::from(self.on_its_way.as_mut().map(|sent| &mut sent.answer));
+            let known = OptionFuture::from(self.looking.as_mut());
             tokio::select! {
                 biased;
                 Some(answer) = answer => self.answered(answer)?,
+                Some(items) = known => {
+                    self.looking = None;
+                    self.inputs.push_front(Input::Known(items));
+                }
                 heard = self.keys.next() => match heard {
                     Some(heard) => self.hear(heard?)?,
                     None => return Ok(()),
@@ -192,6 +208,7 @@ impl Session {
 
     fn look_at_shop(&mut self) {
         let options = &self.wires.options;
+        self.screen.limits = (options.limits)();
         let (bindings, quick_keys, cash) = ((options.bindings)(), (options.quick_keys)(), (options.cash)());
         if !self.screen.shop.is_of(&bindings, &quick_keys, &cash) {
             self.screen.set_shop(Arc::new(Shop::new(bindings, quick_keys, cash)));
@@ -201,7 +218,14 @@ impl Session {
     fn hear(&mut self, heard: Heard) -> io::Result<()> {
         match heard {
             Heard::Resized => self.stale = true,
-            Heard::Key(..) | Heard::Scan(_) if self.inputs.len() >= INPUTS_MAX => {
+            Heard::Key(..) | Heard::Scan(_) if self.inputs.len() >= INPUTS_MAX || self.overflowed => {
+                self.overflowed = matches!(heard, Heard::Key(key, _) if character(&key).is_some());
+                // The beginning of that code must not stay behind as a number.
+                self.wedge = Wedge::new(self.wires.options.scanner.clone(), Instant::now());
+                while self.inputs.back().is_some_and(|last| matches!(last, Input::Key(key) if character(key).is_some()))
+                {
+                    self.inputs.pop_back();
+                }
                 self.screen.too_fast();
                 self.stale = true;
                 self.display.bell()?;
@@ -220,32 +244,29 @@ impl Session {
         Ok(())
     }
 
-    /// Drops keys that were pressed before anybody could have read the prompt.
+    /// Disarms keys that were pressed before anybody could have read the prompt.
     fn queue(&mut self, mut heard: VecDeque<Input>, at: Instant) -> io::Result<()> {
         let unread = self.asked_at.is_some_and(|asked| at < asked + READ_MIN) && self.screen.asks_yes_or_no();
         if unread && heard.iter().any(|input| matches!(input, Input::Key(_))) {
-            heard.retain(|input| matches!(input, Input::Scan(_)));
+            disarm(&mut heard);
             self.display.bell()?;
         }
         self.inputs.extend(heard);
         self.sift()
     }
 
-    /// While a terminal is busy with our command, Esc skips the queue and other keys are dropped: an impatient key
+    /// While a terminal is busy with our command, Esc skips the queue and other keys are disarmed: an impatient key
     /// press must not start a payment after a decline. Scans stay queued, to be sold or refused depending on the
     /// result.
     fn sift(&mut self) -> io::Result<()> {
         let view = self.view();
         let at_work = self.on_its_way.is_some() && self.screen.stage(&view) == (Stage::Terminal { lost: false });
-        if !at_work || self.inputs.iter().all(|input| matches!(input, Input::Scan(_))) {
+        if !at_work || !self.inputs.iter().any(|input| matches!(input, Input::Key(_))) {
             return Ok(());
         }
-        let waiting = std::mem::take(&mut self.inputs);
-        let (scans, keys): (VecDeque<_>, VecDeque<_>) =
-            waiting.into_iter().partition(|input| matches!(input, Input::Scan(_)));
-        self.inputs = scans;
+        let stops = self.inputs.iter().find(|key| matches!(key, Input::Key(key) if key.code == KeyCode::Esc)).cloned();
+        disarm(&mut self.inputs);
         self.stale = true;
-        let stops = keys.into_iter().find(|key| matches!(key, Input::Key(key) if key.code == KeyCode::Esc));
         match stops.and_then(|key| self.screen.reduce(&view, key)) {
             Some(Action::CancelTerminal) => self.wires.options.cancel.ask(),
             _ => self.display.bell()?,
@@ -258,8 +279,19 @@ impl Session {
         let view = self.view();
         let scanned = matches!(input, Input::Scan(_));
         self.stale = true;
-        match self.screen.reduce(&view, input) {
+        let action = self.screen.reduce(&view, input);
+        self.act(&view, action, scanned)
+    }
+
+    /// Returns true if the cashier leaves.
+    fn act(&mut self, view: &TillView, action: Option<Action>, scanned: bool) -> io::Result<bool> {
+        match action {
             None => {}
+            Some(Action::LookUp(code)) => {
+                let found = OptionFuture::from(self.wires.options.look_up.as_ref().map(|look_up| look_up(code)));
+                let known = timeout(LOOK_UP_WITHIN, found).map(|items| items.ok().flatten().unwrap_or_default());
+                self.looking = Some(known.boxed_local());
+            }
             Some(Action::Bell) => self.display.bell()?,
             Some(Action::Leave) => return Ok(true),
             Some(Action::Search(text)) => self.finding.look_for(text),
@@ -283,17 +315,15 @@ impl Session {
         };
         if matches!(answer, Err(Failure::Till(TillError::Asks(_)))) {
             // Keys pressed before the prompt appeared do not answer it; scans are refused one by one.
-            self.inputs.retain(|input| matches!(input, Input::Scan(_)));
+            disarm(&mut self.inputs);
             self.asked_at = Some(Instant::now());
         }
         if scanned && answer.is_ok() {
             self.scan_shown_next.get_or_insert(since);
         }
         self.stale = true;
-        match self.screen.answered(&view, &command, answer) {
-            Some(Action::Bell) => self.display.bell(),
-            Some(Action::CancelTerminal | Action::Leave | Action::Search(_) | Action::Send(_)) | None => Ok(()),
-        }
+        let action = self.screen.answered(&view, &command, answer);
+        self.act(&view, action, false).map(drop)
     }
 
     /// When the next frame is due, if one is.
@@ -326,6 +356,23 @@ impl Session {
             state.scan_to_line_us_max = state.scan_to_line_us_max.max(took);
         }
         Ok(())
+    }
+}
+
+/// Keeps queued keys from acting. Those that may be a part of a slow scan stay as [`Input::Early`]: without its
+/// beginning, the end of a barcode would look like an amount.
+fn disarm(inputs: &mut VecDeque<Input>) {
+    inputs.retain_mut(|input| {
+        let Input::Key(key) = *input else { return true };
+        *input = Input::Early(key);
+        let of_code = character(&key).is_some() || matches!(key.code, KeyCode::Enter | KeyCode::Tab);
+        of_code && key.kind == KeyEventKind::Press
+    });
+    // A key that is held down must leave room for Esc.
+    while inputs.len() > INPUTS_MAX / 2
+        && let Some(oldest) = inputs.iter().position(|input| matches!(input, Input::Early(_)))
+    {
+        inputs.remove(oldest);
     }
 }
 

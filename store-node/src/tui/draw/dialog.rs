@@ -6,7 +6,7 @@ use ratatui::style::{Color, Modifier, Style};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Clear, Widget};
 
-use super::{QUIET, STRONG, cut, put_right, width};
+use super::{QUIET, STRONG, cut, put_right, width, wrap};
 use crate::tui::model::{Dialog, DialogRow};
 
 /// Widths of a key and its text in the help; the command words get the rest.
@@ -21,7 +21,7 @@ pub(super) fn draw(dialog: &Dialog, over: Rect, buffer: &mut Buffer) -> Option<P
     let outside = dialog.width.min(over.width.saturating_sub(4)) + 4;
     let height = (u16::try_from(rows.len()).unwrap_or(u16::MAX).saturating_add(4)).min(over.height);
     let area = Rect { x: over.x + (over.width - outside) / 2, y: over.y, width: outside, height };
-    let style = Style::new().fg(if dialog.warning { Color::Yellow } else { Color::White });
+    let style = Style::new().fg(if dialog.warning { Color::Yellow } else { Color::Reset });
     Clear.render(area, buffer);
     Block::bordered()
         .border_style(style)
@@ -133,23 +133,9 @@ fn draw_row(row: &DialogRow, keys: u16, area: Rect, buffer: &mut Buffer) -> Opti
 
 /// Rows with long texts broken at spaces.
 fn wrapped(dialog: &Dialog) -> Vec<DialogRow> {
-    let mut rows = Vec::new();
-    for row in &dialog.rows {
-        let DialogRow::Text(text) = row else {
-            rows.push(row.clone());
-            continue;
-        };
-        let mut line = String::new();
-        for word in text.split(' ') {
-            if !line.is_empty() && width(&line) + 1 + width(word) > dialog.width {
-                rows.push(DialogRow::Text(std::mem::take(&mut line)));
-            }
-            if !line.is_empty() {
-                line.push(' ');
-            }
-            line.push_str(word);
-        }
-        rows.push(DialogRow::Text(line));
-    }
-    rows
+    let broken = |row: &DialogRow| match row {
+        DialogRow::Text(text) => wrap(text, dialog.width).into_iter().map(DialogRow::Text).collect(),
+        row => vec![row.clone()],
+    };
+    dialog.rows.iter().flat_map(broken).collect()
 }

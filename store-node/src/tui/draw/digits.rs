@@ -13,6 +13,8 @@ pub(super) enum Size {
     Half,
     /// A pixel is two cells wide: 5 rows.
     Full,
+    /// A pixel is four cells wide and two high: 10 rows.
+    Double,
 }
 
 impl Size {
@@ -20,6 +22,15 @@ impl Size {
         match self {
             Size::Half => 1,
             Size::Full => 2,
+            Size::Double => 4,
+        }
+    }
+
+    pub(super) const fn rows(self) -> u16 {
+        match self {
+            Size::Half => 3,
+            Size::Full => 5,
+            Size::Double => 10,
         }
     }
 }
@@ -50,7 +61,7 @@ pub(super) fn columns(text: &str, size: Size) -> u16 {
     text.chars().map(of).sum::<u16>().saturating_sub(1)
 }
 
-/// Draws `text` in the bottom right corner of `area`.
+/// Draws `text` in the top right corner of `area`.
 pub(super) fn draw_right(text: &str, size: Size, area: Rect, style: Style, buffer: &mut Buffer) {
     let mut x = area.right().saturating_sub(columns(text, size));
     for rows in text.chars().filter_map(glyph) {
@@ -65,10 +76,11 @@ fn draw_glyph(rows: &Glyph, size: Size, x: u16, area: Rect, style: Style, buffer
     for column in 0..points(rows) {
         let point = usize::from(column);
         match size {
-            Size::Full => {
-                for row in 0..5u16 {
-                    if lit(usize::from(row), point) {
-                        buffer.set_string(x + column * 2, area.bottom() - 5 + row, "██", style);
+            Size::Full | Size::Double => {
+                let pixel = "█".repeat(usize::from(size.columns()));
+                for row in 0..size.rows() {
+                    if lit(usize::from(row * 5 / size.rows()), point) {
+                        buffer.set_string(x + column * size.columns(), area.y + row, &pixel, style);
                     }
                 }
             }
@@ -80,7 +92,7 @@ fn draw_glyph(rows: &Glyph, size: Size, x: u16, area: Rect, style: Style, buffer
                         (false, true) => "▄",
                         (false, false) => continue,
                     };
-                    buffer.set_string(x + column, area.bottom() - 3 + row, cell, style);
+                    buffer.set_string(x + column, area.y + row, cell, style);
                 }
             }
         }

@@ -10,17 +10,19 @@ use crate::tui::model::Figure;
 
 /// Columns between the two figures of a payment.
 const SPACE: u16 = 2;
+/// Columns that big digits leave for the captions.
+const CAPTIONS: u16 = 24;
 
 /// The last line; while paying, what was given on the left half and the change on the right.
 pub(super) fn last(figure: &Figure, beside: Option<&Figure>, area: Rect, buffer: &mut Buffer) {
     let Some(beside) = beside else {
-        return draw(figure, Size::Half, area, STRONG, buffer);
+        return draw(figure, area, STRONG, buffer);
     };
     // Halves, unless a large amount on the left needs a little of the right.
     let left = (area.width / 2 - SPACE).max(needs(figure)).min(area.width.saturating_sub(needs(beside) + SPACE));
-    draw(figure, Size::Half, Rect { width: left, ..area }, STRONG, buffer);
+    draw(figure, Rect { width: left, ..area }, STRONG, buffer);
     let from = left + SPACE;
-    draw(beside, Size::Half, Rect { x: area.x + from, width: area.width - from, ..area }, STRONG, buffer);
+    draw(beside, Rect { x: area.x + from, width: area.width - from, ..area }, STRONG, buffer);
 }
 
 /// Columns for the label and the digits beside it.
@@ -29,13 +31,15 @@ fn needs(figure: &Figure) -> u16 {
 }
 
 pub(super) fn total(figure: &Figure, area: Rect, buffer: &mut Buffer) {
-    let colour = if figure.stressed { Color::Green } else { Color::White };
+    let colour = if figure.stressed { Color::Green } else { Color::Reset };
     let style = Style::new().fg(colour).add_modifier(Modifier::BOLD);
-    let size = if columns(&figure.amount, Size::Full) + 24 <= area.width { Size::Full } else { Size::Half };
-    draw(figure, size, area, style, buffer);
+    draw(figure, area, style, buffer);
 }
 
-fn draw(figure: &Figure, size: Size, area: Rect, style: Style, buffer: &mut Buffer) {
+/// In the largest digits that leave room for the captions.
+fn draw(figure: &Figure, area: Rect, style: Style, buffer: &mut Buffer) {
+    let has_room = |size: &Size| size.rows() <= area.height && columns(&figure.amount, *size) + CAPTIONS <= area.width;
+    let size = [Size::Double, Size::Full].into_iter().find(has_room).unwrap_or(Size::Half);
     let digits = columns(&figure.amount, size);
     let fits = width(&figure.label) + 1 + digits <= area.width;
     let room = if fits && digits > 0 { area.width - digits - 1 } else { area.width };

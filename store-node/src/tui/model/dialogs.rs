@@ -8,12 +8,15 @@ mod waiting;
 
 use chrono::{DateTime, FixedOffset};
 use domain::money::Money;
+use domain::quantity::{Quantity, Unit};
+use domain::tender::TenderKind;
 use messages::v1::receipt::ReceiptLine;
 use messages::v1::view::TillView;
 
 use super::{Dialog, DialogRow};
-use crate::tui::actions;
-use crate::tui::screen::{FieldKind, Form, FormKind, Menu, Page, Question, Screen, Stage, rows};
+use crate::tui::actions::{self, Act};
+use crate::tui::model::figures::tender_key;
+use crate::tui::screen::{FieldKind, Form, FormKind, Menu, Page, Question, Screen, Stage, Unusual, rows};
 use crate::tui::texts::Texts;
 
 /// Inner widths of dialogs: the longest labels of forms and reports fit.
@@ -28,7 +31,7 @@ pub(super) fn dialog(
     now: DateTime<FixedOffset>,
 ) -> Option<Dialog> {
     if let Some(from) = screen.help {
-        return Some(help::help(screen, stage, from, texts));
+        return Some(help::help(screen, stage, super::frame::keys(screen, view, stage, texts), from, texts));
     }
     match (stage, &screen.page) {
         (Stage::Stopped, _) => Some(waiting::stopped(screen, texts)),
@@ -36,10 +39,10 @@ pub(super) fn dialog(
         (Stage::Waiting, _) => Some(waiting::fiscal(screen, view, texts)),
         (Stage::Terminal { lost }, _) => Some(waiting::terminal(screen, view, lost, texts, now)),
         (Stage::Expired, _) => Some(waiting::expired(view, texts)),
-        (Stage::Asking, _) => screen.asking.as_ref().map(|asking| asking::asking(asking, texts)),
+        (Stage::Asking, _) => screen.asking.as_ref().map(|asking| asking::asking(asking, view, texts)),
         (Stage::Menu, Page::Menu { menu, at }) => Some(self::menu(*menu, *at, view, texts)),
         (Stage::Form, Page::Form(open)) => Some(form(open, view, texts)),
-        (Stage::Ask, Page::Ask(question)) => Some(ask(question, view, texts)),
+        (Stage::Ask, Page::Ask(question)) => Some(ask(question, screen, view, texts)),
         (Stage::List, Page::List(list)) => Some(lists::list(list, view, texts)),
         (Stage::Back, Page::Back(back)) => Some(lists::back(back, texts)),
         (Stage::Search, Page::Search(search)) => Some(lists::search(search, texts)),
@@ -133,7 +136,7 @@ fn line_name(line: &ReceiptLine) -> String {
     format!("{}  {}", line.line, line.name)
 }
 
-fn ask(question: &Question, view: &TillView, texts: &Texts) -> Dialog {
+fn ask(question: &Question, screen: &Screen, view: &TillView, texts: &Texts) -> Dialog {
     let total = || sum(texts, "total", view.total);
     let text = |key| DialogRow::Text(texts.say(key));
     let (title, rows) = match question {
@@ -143,9 +146,53 @@ fn ask(question: &Question, view: &TillView, texts: &Texts) -> Dialog {
         Question::Cancel => (texts.say("ask-cancel"), vec![text("ask-cancel-what"), total()]),
         Question::GiveUp => (texts.say("ask-give-up"), vec![text("ask-give-up-what"), total()]),
         Question::CloseExpired => (texts.say("ask-close-expired"), vec![text("ask-close-expired-what")]),
+        Question::Number { number, .. } => return unusual(*number, view, texts),
+        Question::CloseShift { counted, over_short } => {
+            let mut rows = reports::count_rows(counted.amount, *over_short, texts);
+            rows.extend([DialogRow::Blank, text("ask-close-what")]);
+            return said(texts.say("ask-close"), rows, texts.say("foot-close-shift"));
+        }
+        Question::RemoveDiscount { line: Some(line) } => {
+            (texts.say("menu-line-remove") + "?", line_row(*line, view, texts).into_iter().collect())
+        }
+        Question::RemoveDiscount { line: None } => (texts.say("menu-receipt-remove") + "?", vec![total()]),
+        Question::CancelExchange => (texts.say("menu-cancel-exchange") + "?", vec![text("ask-cancel-exchange-what")]),
+        Question::CorrectTender(sale) => {
+            let paid: Vec<String> = sale.tenders.iter().map(|paid| texts.say(&tender_key(paid.tender))).collect();
+            let left = format!("{:08}  {}", sale.sequence, paid.join(", "));
+            let mut rows = vec![DialogRow::Sum { left, right: texts.money(sale.total) }, text("ask-correct-what")];
+            rows.extend([TenderKind::Card, TenderKind::Qr, TenderKind::Cash].into_iter().filter_map(|tender| {
+                let left = screen.shop.keys_of(Act::Pay(tender)).next()?.to_owned();
+                Some(DialogRow::Pair { left, right: texts.say(&tender_key(tender)) })
+            }));
+            return said(texts.say("menu-correct"), rows, texts.say("hint-dialog"));
+        }
         Question::Leave => (texts.say("ask-leave"), vec![text("ask-leave-what")]),
     };
     said(title, rows, texts.say("foot-ask"))
+}
+
+fn unusual(number: Unusual, view: &TillView, texts: &Texts) -> Dialog {
+    let question = |key, words: String| DialogRow::Text(texts.say_with(key, [("number", words.into())]));
+    let of_money = |key, amount: Money| {
+        vec![question(key, texts.in_words(&amount.to_string())), DialogRow::Blank, sum(texts, "field-amount", amount)]
+    };
+    let rows = match number {
+        Unusual::Cash(cash) => {
+            let rest = vec![sum(texts, "to-pay", view.due_in_cash), sum(texts, "change", cash - view.due_in_cash)];
+            [of_money("ask-cash", cash), rest].concat()
+        }
+        Unusual::Amount(key, amount) => of_money(key, amount),
+        Unusual::Quantity(pieces, Unit::Piece) => vec![question("ask-pieces", texts.in_words(&pieces.to_string()))],
+        Unusual::Quantity(weight, Unit::Kilogram) => {
+            let as_grams = Quantity::from_thousandths(weight.thousandths() / 1_000);
+            vec![
+                question("ask-weight", texts.in_words(&weight.to_string())),
+                question("ask-weight-grams", texts.quantity(as_grams)),
+            ]
+        }
+    };
+    said(texts.say("ask-number"), rows, texts.say("foot-number"))
 }
 
 fn sum(texts: &Texts, key: &str, amount: Money) -> DialogRow {

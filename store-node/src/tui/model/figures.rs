@@ -6,7 +6,7 @@ use domain::refusal::Facts;
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
 use messages::v1::accounts::Identified;
-use messages::v1::receipt::{Receipt, ReceiptLine};
+use messages::v1::receipt::{Receipt, ReceiptLine, Tender};
 use messages::v1::view::{CustomerAccount, TillView};
 
 use super::Figure;
@@ -21,24 +21,10 @@ pub(super) fn figures(
     texts: &Texts,
 ) -> (Figure, Option<Figure>, Figure) {
     if let Some(receipt) = &screen.closed {
-        let given: Money = receipt.tenders.iter().map(|tender| tender.amount).sum();
-        let closed = Figure {
-            label: texts.say_with("closed", [("n", format!("{:08}", receipt.sequence).into())]),
-            first: pair(texts, "total-small", receipt.total),
-            second: pair(texts, "given-small", given),
-            third: points(receipt, texts),
-            ..Figure::default()
-        };
-        let (label, amount) = match receipt.kind {
-            ReceiptKind::Sale => ("change", receipt.change),
-            ReceiptKind::Return => ("to-give-back", receipt.total),
-        };
-        let change =
-            Figure { label: texts.say(label), amount: texts.money(amount), stressed: true, ..Figure::default() };
-        return (closed, None, change);
+        return closed(receipt, view.returned.as_deref(), texts);
     }
     match stage {
-        Stage::SignOn => (Figure::default(), None, Figure::default()),
+        Stage::SignOn | Stage::Back => (Figure::default(), None, Figure::default()),
         // Refunds are exact: there is no change.
         Stage::Payment { .. } if view.kind == ReceiptKind::Return => {
             (Figure::default(), Some(Figure::default()), to_pay(view, texts))
@@ -48,6 +34,55 @@ pub(super) fn figures(
             (given, Some(change), to_pay(view, texts))
         }
         _ => (last(screen, view, texts), None, total(view, texts)),
+    }
+}
+
+/// How the receipt was paid, what the customer gets, and what is left on the accounts. `returned` is the other half of
+/// an exchange.
+fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &Texts) -> (Figure, Option<Figure>, Figure) {
+    let is_sale = receipt.kind == ReceiptKind::Sale;
+    let is_money = |paid: &&Tender| !matches!(paid.tender, TenderKind::Points | TenderKind::Exchange);
+    let refund = if is_sale { returned } else { Some(receipt) };
+    let refunds: Vec<&Tender> = refund.into_iter().flat_map(|refund| &refund.tenders).filter(is_money).collect();
+    let paid = receipt.tenders.iter().filter(|paid| is_sale && !paid.amount.is_zero());
+    let ways = [("paid-by", listed(paid, texts)), ("refunded-by", listed(refunds.iter().copied(), texts))];
+    let ways = ways.iter().filter(|(_, list)| !list.is_empty()).map(|(key, list)| format!("{} {list}", texts.say(key)));
+    let head = Figure {
+        label: texts.say_with("closed", [("n", format!("{:08}", receipt.sequence).into())]),
+        first: ways.collect::<Vec<_>>().join("; "),
+        second: pair(texts, "total-small", receipt.total),
+        ..Figure::default()
+    };
+    // The big figure is what leaves the drawer, and nothing else.
+    let cash: Money = refunds.iter().filter(|paid| paid.tender == TenderKind::Cash).map(|paid| paid.amount).sum();
+    let label = texts.say(if is_sale && cash.is_zero() { "change" } else { "cash-back" });
+    let mut notes = accounts(receipt, texts).into_iter();
+    let [first, second, third, fourth] = std::array::from_fn(|_| notes.next().unwrap_or_default());
+    (
+        head,
+        None,
+        Figure { label, first, second, third, fourth, amount: texts.money(receipt.change + cash), stressed: true },
+    )
+}
+
+fn listed<'a>(tenders: impl Iterator<Item = &'a Tender>, texts: &Texts) -> String {
+    tenders.map(|paid| pair(texts, &tender_key(paid.tender), paid.amount)).collect::<Vec<_>>().join(" + ")
+}
+
+/// "3 lines, 7 pieces". A weighed line is one piece, and a deposit is none.
+fn counted(lines: &[ReceiptLine], texts: &Texts) -> String {
+    let live = || lines.iter().filter(|line| !line.voided);
+    let pieces = |line: &ReceiptLine| {
+        if line.unit.is_piece() && line.quantity.is_whole() { line.quantity.thousandths() / 1_000 } else { 1 }
+    };
+    let pieces: i64 = live().filter(|line| line.deposit_of.is_none()).map(pieces).sum();
+    match live().count() {
+        0 => String::new(),
+        n => format!(
+            "{}, {}",
+            texts.say_with("lines", [("n", n.into())]),
+            texts.say_with("pieces", [("n", pieces.into())])
+        ),
     }
 }
 
@@ -78,11 +113,13 @@ fn line_state(line: &ReceiptLine, texts: &Texts) -> String {
 }
 
 fn total(view: &TillView, texts: &Texts) -> Figure {
-    let count = view.lines.iter().filter(|line| !line.voided).count();
+    if view.exchange.is_some() {
+        return Figure { stressed: false, ..to_pay(view, texts) };
+    }
     let change = view.change.filter(|_| view.lines.is_empty());
     Figure {
         label: texts.say(if view.kind == ReceiptKind::Return { "total-return" } else { "total" }),
-        first: if count == 0 { String::new() } else { texts.say_with("lines", [("n", (count as u64).into())]) },
+        first: counted(&view.lines, texts),
         second: discount(view, texts),
         third: customer(view, texts),
         fourth: match change {
@@ -96,13 +133,21 @@ fn total(view: &TillView, texts: &Texts) -> Figure {
 }
 
 fn to_pay(view: &TillView, texts: &Texts) -> Figure {
+    let refund = view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive());
     Figure {
-        label: texts.say(if view.kind == ReceiptKind::Return { "to-give-back" } else { "to-pay" }),
-        first: if view.due == view.total { String::new() } else { pair(texts, "total-small", view.total) },
-        second: discount(view, texts),
+        label: texts.say(if view.kind == ReceiptKind::Return || refund.is_some() { "to-give-back" } else { "to-pay" }),
+        first: if view.due == view.total {
+            counted(&view.lines, texts)
+        } else {
+            pair(texts, "total-small", view.total)
+        },
+        second: match &view.exchange {
+            Some(exchange) => pair(texts, "taken-back", -exchange.credit),
+            None => discount(view, texts),
+        },
         third: if view.due_in_cash == view.due { String::new() } else { pair(texts, "in-cash", view.due_in_cash) },
         fourth: customer(view, texts),
-        amount: texts.money(view.due),
+        amount: texts.money(refund.unwrap_or(view.due)),
         stressed: true,
     }
 }
@@ -149,13 +194,17 @@ fn known(account: &CustomerAccount, texts: &Texts) -> Option<String> {
     }
 }
 
-/// What a receipt earned, or took back.
-fn points(receipt: &Receipt, texts: &Texts) -> String {
-    let earned = receipt.points.as_ref().map(|points| points.earned).filter(|earned| earned.is_positive());
-    earned.map_or_else(String::new, |earned| match receipt.kind {
-        ReceiptKind::Sale => pair(texts, "points-earned", earned),
-        ReceiptKind::Return => pair(texts, "points-taken-back", earned),
-    })
+/// The points that a receipt earned or took back, and the balances of its gift cards and of the points.
+fn accounts(receipt: &Receipt, texts: &Texts) -> Vec<String> {
+    let points = receipt.points.as_ref();
+    let key = if receipt.kind == ReceiptKind::Sale { "points-earned" } else { "points-taken-back" };
+    let earned = points.filter(|points| points.earned.is_positive()).map(|points| pair(texts, key, points.earned));
+    let cards = receipt.accounts.iter().filter_map(|card| {
+        let args = [("card", masked(&card.number).into()), ("amount", texts.money(card.left?).into())];
+        Some(texts.say_with("gift-left", args))
+    });
+    let balance = points.and_then(|points| points.balance).map(|balance| pair(texts, "points-now", balance));
+    earned.into_iter().chain(cards).chain(balance).collect()
 }
 
 /// Only the last digits of a card or phone number, since others can see the screen.

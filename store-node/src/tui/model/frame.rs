@@ -3,14 +3,15 @@
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset};
+use domain::reason::{Reason, ReasonKind};
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::ReceiptLine;
 use messages::v1::view::{Light, TillMode, TillView};
 
 use super::{LightModel, Message, MessageKind, Prompt, Row, Table, keys_of};
-use crate::tui::actions;
-use crate::tui::screen::{Notice, Page, Screen, Stage};
-use crate::tui::texts::Texts;
+use crate::tui::actions::{self, On};
+use crate::tui::screen::{Notice, Page, Question, Screen, Stage};
+use crate::tui::texts::{Language, Texts};
 
 /// A command that takes longer than this shows the busy indicator.
 const BUSY_SHOWN_AFTER: Duration = Duration::from_millis(700);
@@ -45,8 +46,9 @@ fn mode_word(view: &TillView, stage: Stage, texts: &Texts) -> String {
         (TillMode::SignedOff | TillMode::ShiftClosed, ..) => "mode-closed",
         (_, _, Stage::Expired) => "mode-expired",
         (_, ReceiptKind::Return, Stage::Payment { .. }) => "mode-return-payment",
-        (_, ReceiptKind::Return, _) => "mode-return",
+        (_, ReceiptKind::Return, _) | (_, _, Stage::Back) => "mode-return",
         (_, ReceiptKind::Sale, Stage::Payment { .. }) => "mode-payment",
+        (_, ReceiptKind::Sale, _) if view.exchange.is_some() => "mode-exchange",
         (_, ReceiptKind::Sale, _) => "mode-sale",
     })
 }
@@ -55,20 +57,30 @@ pub(super) fn table(screen: &Screen, view: &TillView, texts: &Texts) -> Table {
     let lines = screen.closed.as_ref().map_or(&view.lines, |receipt| &receipt.lines);
     let selected = screen.selected.filter(|_| screen.closed.is_none());
     let last = view.last_line.filter(|_| screen.closed.is_none());
-    let rows: Vec<Row> = lines
-        .iter()
-        .map(|line| Row {
-            number: line.line.to_string(),
-            name: line.name.clone(),
-            quantity: texts.quantity(line.quantity),
-            price: texts.money(line.unit_price),
-            amount: if line.voided { texts.say("voided") } else { texts.money(line.amount) },
-            voided: line.voided,
-            selected: selected == Some(line.line),
-            last: last == Some(line.line),
-        })
-        .collect();
-    let in_sight = selected.and_then(|selected| lines.iter().position(|line| line.line == selected));
+    let taken_back = match &screen.closed {
+        Some(_) => view.returned.as_ref().map(|returned| &returned.lines),
+        None => view.exchange.as_ref().map(|exchange| &exchange.lines),
+    };
+    let taken_back = taken_back.into_iter().flatten().map(|line| Row {
+        number: "←".to_owned(),
+        name: line.name.clone(),
+        quantity: texts.quantity(-line.quantity),
+        price: texts.money(line.unit_price),
+        amount: texts.money(-line.amount),
+        ..Row::default()
+    });
+    let sold = lines.iter().map(|line| Row {
+        number: line.line.to_string(),
+        name: line.name.clone(),
+        quantity: texts.quantity(line.quantity),
+        price: texts.money(line.unit_price),
+        amount: if line.voided { texts.say("voided") } else { texts.money(line.amount) },
+        voided: line.voided,
+        selected: selected == Some(line.line),
+        last: last == Some(line.line),
+    });
+    let rows: Vec<Row> = taken_back.chain(sold).collect();
+    let in_sight = rows.iter().position(|row| row.selected);
     let heads = ["column-number", "column-item", "column-quantity", "column-price", "column-amount"];
     let [number, name, quantity, price, amount] = heads.map(|key| texts.say(key));
     Table {
@@ -79,7 +91,7 @@ pub(super) fn table(screen: &Screen, view: &TillView, texts: &Texts) -> Table {
 }
 
 pub(super) fn message(screen: &Screen, view: &TillView, texts: &Texts) -> Option<Message> {
-    if let Some(refusal) = screen.refusal() {
+    if let Some(refusal) = screen.refusal().filter(|_| screen.notice.is_none()) {
         let way_out = match screen.refusals.len() {
             1 => texts.say("way-out"),
             n => texts.say_with("way-out-of-several", [("n", (n as u64).into())]),
@@ -109,6 +121,7 @@ pub(super) fn prompt(screen: &Screen, view: &TillView, stage: Stage, texts: &Tex
         Stage::Payment { .. } => "hint-payment",
         Stage::Waiting | Stage::Terminal { lost: true } => "hint-waiting",
         Stage::Terminal { lost: false } => "terminal-foot",
+        Stage::SignOn if view.locked.is_some() => "hint-locked",
         Stage::SignOn => "hint-sign-on",
         _ => "hint-dialog",
     };
@@ -121,19 +134,27 @@ pub(super) fn prompt(screen: &Screen, view: &TillView, stage: Stage, texts: &Tex
 }
 
 pub(super) fn lights(view: &TillView, texts: &Texts, now: DateTime<FixedOffset>) -> Vec<LightModel> {
-    let light = |key, light: &Light| LightModel {
-        word: texts.say(key),
-        works: light.works,
-        detail: if light.works { String::new() } else { why_dark(light, texts, now) },
+    let light = |key, light: &Light| {
+        let (works, detail) = match &light.reason {
+            _ if !light.works => (Some(false), why_dark(light, texts, now)),
+            Some(Reason { kind: ReasonKind::NoneHere, .. }) => (None, texts.say("light-none")),
+            _ => (Some(true), String::new()),
+        };
+        LightModel { word: texts.say(key), works, detail }
     };
     // While the till waits for a terminal, this light stands for the terminal.
     let device = if view.mode == TillMode::WaitingForTerminal { "light-terminal" } else { "light-fiscal" };
-    vec![light(device, &view.fiscal), light("light-server", &view.server)]
+    let mut lights = vec![light(device, &view.fiscal), light("light-server", &view.server)];
+    if view.unsettled.is_some() {
+        lights.push(LightModel { word: texts.say("light-terminal"), works: Some(false), detail: "F7".to_owned() });
+    }
+    lights
 }
 
 fn why_dark(light: &Light, texts: &Texts, now: DateTime<FixedOffset>) -> String {
     let age = light.since.map(|since| texts.age(now.signed_duration_since(since)));
-    let reason = light.reason.as_ref().map(|reason| texts.reason(reason));
+    let translated = |reason: &&Reason| reason.kind != ReasonKind::Other || texts.language() == Language::En;
+    let reason = light.reason.as_ref().filter(translated).map(|reason| texts.reason(reason));
     reason.into_iter().chain(age).collect::<Vec<_>>().join(", ")
 }
 
@@ -159,12 +180,15 @@ fn unsent(view: &TillView, texts: &Texts, now: DateTime<FixedOffset>) -> String 
 
 pub(super) fn keys(screen: &Screen, view: &TillView, stage: Stage, texts: &Texts) -> Vec<(String, String)> {
     let fixed: &[(&str, &'static str)] = match (&screen.page, stage) {
-        _ if screen.help.is_some() => &[("Esc", "key-close")],
-        (_, Stage::Asking) if screen.asks_yes_or_no() => &[("+", "key-yes"), ("Esc", "key-no"), ("F1", "key-help")],
-        (Page::Back(back), Stage::Back) if back.paying => {
-            let first = actions::refunds().take(3).map(|(_, known)| (known.keys[0], known.text));
-            &first.chain([("Esc", "key-back")]).collect::<Vec<_>>()
+        (Page::Ask(Question::Number { .. }), _) => &[("*", "key-yes"), ("Esc", "key-no")],
+        (Page::Ask(Question::CloseShift { .. }), _) => {
+            &[("Z", "key-close-shift"), ("R", "key-recount"), ("Esc", "key-back")]
         }
+        (_, Stage::Asking) if screen.asks_yes_or_no() => &[("+", "key-yes"), ("Esc", "key-no"), ("F1", "key-help")],
+        (Page::Back(back), Stage::Back) if back.refund.is_some() => {
+            &[("+", "key-cash"), ("F2", "key-as-paid"), ("F8", "key-exchange"), ("Esc", "key-back")]
+        }
+        (Page::Ask(Question::CorrectTender(_)), _) => &[("Esc", "key-back")],
         _ => &[],
     };
     // A till that is locked has no menu.
@@ -175,13 +199,18 @@ pub(super) fn keys(screen: &Screen, view: &TillView, stage: Stage, texts: &Texts
     }
 }
 
-/// The quick keys beside the receipt, while they can be used.
-pub(super) fn quick(screen: &Screen, stage: Stage) -> Vec<(String, String)> {
-    if !matches!(stage, Stage::Sale | Stage::QuickKeys) {
-        return Vec::new();
-    }
-    let keys = screen.shop.quick_keys.keys.iter().enumerate();
-    keys.map(|(index, key)| (format!(".{}", index + 1), key.label.clone())).collect()
+/// The keys beside the receipt, while they can be used: quick keys first, then the actions.
+pub(super) fn panel(screen: &Screen, stage: Stage, texts: &Texts) -> Vec<(String, String)> {
+    let place = match stage {
+        Stage::Sale | Stage::QuickKeys => On::Sale,
+        Stage::Payment { .. } => On::Payment,
+        _ => return Vec::new(),
+    };
+    let quick = screen.shop.quick_keys.keys.iter().enumerate().filter(|_| place == On::Sale);
+    let here = actions::ALL.iter().filter(|known| known.on.includes(place));
+    let acts =
+        here.filter_map(|known| Some((screen.shop.keys_of(known.act).next()?.to_owned(), texts.say(known.text))));
+    quick.map(|(index, key)| (format!(".{}", index + 1), key.label.clone())).chain(acts).collect()
 }
 
 /// "0.475 × 749.00 =".

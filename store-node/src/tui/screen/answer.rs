@@ -1,14 +1,18 @@
 //! What the till's answers do to the screen.
 
+use domain::receipt::ReceiptKind;
 use domain::refusal::Facts;
-use messages::v1::till::{Ask, TillCommand, TillError, TillReply};
+use domain::rights::Asked;
+use messages::v1::till::{Answer, Ask, TillCommand, TillError, TillReply};
 use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 
-use super::{Action, Back, Choices, Failure, FieldKind, Form, FormKind, List, Notice, Page, Refusal, Report, Screen};
+use super::{
+    Action, Back, Choices, Failure, FieldKind, Form, FormKind, List, Notice, Page, Question, Refusal, Report, Screen,
+};
 
 impl Screen {
-    /// Handles the answer to the command in flight, with the view that follows it.
+    /// Handles the answer to the command in flight, with the view that follows it. May lead to another command.
     pub fn answered(
         &mut self,
         view: &TillView,
@@ -16,6 +20,10 @@ impl Screen {
         answer: Result<TillReply, Failure>,
     ) -> Option<Action> {
         self.sent = false;
+        let answered_item = match command {
+            TillCommand::Answer(Answer::Item(code)) => Some(code.clone()),
+            _ => None,
+        };
         let answers =
             matches!(command, TillCommand::Answer(_) | TillCommand::Approve { .. } | TillCommand::Weigh { .. });
         // Answering a prompt resumes the command that caused it.
@@ -24,11 +32,15 @@ impl Screen {
             _ => command.clone(),
         };
         self.said = None;
+        let by_digit = std::mem::take(&mut self.typing.by_digit);
         let action = match answer {
             Ok(reply) => {
                 self.asked_for = None;
                 if std::mem::take(&mut self.by_hand) {
                     self.refusals.clear();
+                }
+                if by_digit {
+                    self.typing.undo = undo_of(&command, &reply);
                 }
                 self.done(view, &command, reply);
                 None
@@ -46,11 +58,23 @@ impl Screen {
             Err(failure) => self.failed(view, &command, failure),
         };
         self.follow(view);
+        match (self.asking.as_ref().map(|asking| &asking.ask), self.chosen_item.take()) {
+            (Some(Ask::Item { items, .. }), Some(code)) if items.iter().any(|item| item.code == code) => {
+                (self.sent, self.typing.by_digit) = (true, by_digit);
+                return self.send_by_hand(TillCommand::Answer(Answer::Item(code)));
+            }
+            // Weighing names the item by its code once more.
+            (Some(Ask::Quantity { .. }), _) => self.chosen_item = answered_item,
+            _ => {}
+        }
         action
     }
 
     fn done(&mut self, view: &TillView, command: &TillCommand, reply: TillReply) {
         self.waiting_reason = None;
+        if reply.notes.iter().any(|note| note.starts_with("the paper ran out")) {
+            self.refuse("paper_ran_out", None);
+        }
         match command {
             TillCommand::SignOn { .. } | TillCommand::OpenShift { .. } | TillCommand::SignOff => {
                 self.sign_on = Form::new(self.sign_on.kind);
@@ -62,9 +86,8 @@ impl Screen {
             TillCommand::Pay { .. } | TillCommand::Burn { .. } | TillCommand::GiveBack if reply.receipt.is_none() => {
                 self.page = Page::Payment;
                 let given_back = matches!(command, TillCommand::GiveBack).then_some(Notice::Plain("done-given-back"));
-                // Offline, the store approved it on its own.
-                let text = |online| if online { "done-taken" } else { "done-taken-here" };
-                let taken = reply.taken.map(|taken| Notice::Amount(text(taken.online), taken.amount));
+                let text = if matches!(command, TillCommand::Burn { .. }) { "done-points" } else { "done-taken" };
+                let taken = reply.taken.map(|taken| Notice::Amount(text, taken.amount));
                 self.notice = taken.or(given_back);
             }
             TillCommand::Pay { .. }
@@ -72,6 +95,7 @@ impl Screen {
             | TillCommand::Burn { .. }
             | TillCommand::GiveBack
             | TillCommand::Resume
+            | TillCommand::CorrectTender { .. }
             | TillCommand::Return { .. }
             | TillCommand::TakeOut { .. }
             | TillCommand::SettleConflict { .. } => {
@@ -102,11 +126,12 @@ impl Screen {
                     self.report(Report::X(totals));
                 }
             }
-            TillCommand::Count { counted } => self.report(Report::Count {
-                counted: counted.amount,
-                over_short: reply.over_short,
-                totals: reply.totals,
-            }),
+            TillCommand::Count { counted } if matches!(&self.page, Page::Count(count) if count.closing) => {
+                self.page = Page::Ask(Question::CloseShift { counted: counted.clone(), over_short: reply.over_short });
+            }
+            TillCommand::Count { counted } => {
+                self.report(Report::Count { counted: counted.amount, over_short: reply.over_short })
+            }
             TillCommand::CloseShift { .. } => {
                 self.report(Report::Z { totals: reply.totals, over_short: reply.over_short });
             }
@@ -132,30 +157,53 @@ impl Screen {
             },
             TillCommand::ListReceipts => match reply.receipts {
                 Some(receipts) if !receipts.is_empty() => {
-                    let choices = Choices::Receipts { receipts, to_read: self.to_read };
+                    let choices = Choices::Receipts { receipts, purpose: self.purpose };
                     self.page = Page::List(List::of(choices));
                 }
                 _ => {
                     self.refuse("nothing_to_print", None);
                 }
             },
+            TillCommand::UndoTender => {
+                self.page = Page::Payment;
+                self.notice = Some(Notice::Plain("done-undone"));
+            }
+            TillCommand::RemoveDiscount { .. } => self.finish_form(Notice::Plain("done-no-discount")),
+            TillCommand::Exchange { .. } | TillCommand::BuyBack { .. } => {
+                self.finish_form(Notice::Plain("done-exchange"))
+            }
+            TillCommand::PlanReturn { .. } => {
+                if let Page::Back(back) = &mut self.page {
+                    back.refund = Some(reply.refund.unwrap_or_default());
+                }
+            }
+            TillCommand::PickReturn { data, .. } => {
+                if let Page::Back(back) = &mut self.page
+                    && !back.pick(&reply.picked.unwrap_or_default())
+                {
+                    self.refuse("not_on_receipt", Some(data.clone()));
+                }
+            }
             TillCommand::Recall { .. } => {
+                // The terminal may have taken the payment whose answer was lost.
+                self.closed = reply.receipt;
                 self.page = Page::Base;
                 if !reply.notes.is_empty() {
                     self.report(Report::Notes(reply.notes));
                 }
             }
-            TillCommand::VoidLine { .. } => self.selected = None,
+            TillCommand::VoidLine { .. }
+            | TillCommand::Scan { .. }
+            | TillCommand::Weigh { .. }
+            | TillCommand::RepeatLast
+            | TillCommand::Sell { .. } => self.selected = None,
             TillCommand::Discount { .. }
             | TillCommand::ChangePrice { .. }
             | TillCommand::ToggleReturn
+            | TillCommand::CancelExchange
             | TillCommand::ReturnByFiscalCode { .. }
             | TillCommand::Lock { .. } => self.page = Page::Base,
-            TillCommand::Scan { .. }
-            | TillCommand::Weigh { .. }
-            | TillCommand::RepeatLast
-            | TillCommand::Sell { .. }
-            | TillCommand::ChangeQuantity { .. }
+            TillCommand::ChangeQuantity { .. }
             | TillCommand::Whole(_)
             | TillCommand::Answer(_)
             | TillCommand::Approve { .. }
@@ -177,10 +225,21 @@ impl Screen {
 
     fn failed(&mut self, view: &TillView, command: &TillCommand, failure: Failure) -> Option<Action> {
         self.by_hand = false;
-        self.type_again(command);
+        self.type_again(command, matches!(&failure, Failure::Till(error) if error.code().contains("pin")));
         if matches!(command, TillCommand::SettleConflict { .. }) {
             // The supervisor's decision may have ended the wait even though the command failed.
             self.page = Page::Base;
+        }
+        let left_open = match command {
+            TillCommand::Return { .. } => view.kind == ReceiptKind::Return,
+            TillCommand::CorrectTender { .. } => {
+                !matches!(&failure, Failure::Till(error) if error.code() == "receipt_open")
+            }
+            _ => false,
+        };
+        if left_open && !view.lines.is_empty() && view.asks.is_none() && !self.scripted {
+            // The bank declined, and the receipt waits for another way to pay.
+            self.page = Page::Payment;
         }
         let subject = match command {
             TillCommand::Scan { data, .. } | TillCommand::Weigh { data, .. } | TillCommand::CheckPrice { data } => {
@@ -193,7 +252,13 @@ impl Screen {
         let code = match failure {
             Failure::Till(TillError::Refused { code, facts: told, .. }) => {
                 facts = *told;
-                code
+                match view.approval.as_ref().map(|approval| approval.asked) {
+                    Some(Asked::Discount { hundredths }) if code == "missing_right" => {
+                        facts.number = Some(hundredths.into());
+                        "may_not_discount".to_owned()
+                    }
+                    _ => code,
+                }
             }
             Failure::Till(TillError::NotStored { .. }) => "not_stored".to_owned(),
             Failure::Till(TillError::Waiting { reason } | TillError::WaitingForTerminal { reason }) => {
@@ -222,7 +287,7 @@ impl Screen {
     }
 
     /// Clears only the fields that must be typed again after a refusal.
-    fn type_again(&mut self, command: &TillCommand) {
+    fn type_again(&mut self, command: &TillCommand, about_pin: bool) {
         if matches!(command, TillCommand::SignOn { .. } | TillCommand::OpenShift { .. }) {
             self.sign_on.again_from(FieldKind::Pin);
         }
@@ -230,9 +295,18 @@ impl Screen {
             && let Some(form) = &mut asking.form
         {
             match asking.ask {
-                Ask::Approval { .. } => form.again_from(FieldKind::Pin),
+                Ask::Approval { .. } if about_pin || self.scripted => form.again_from(FieldKind::Pin),
                 _ => form.again(),
             }
         }
+    }
+}
+
+/// The command that reverses one which a single digit of a menu or a list has sent.
+fn undo_of(command: &TillCommand, reply: &TillReply) -> Option<TillCommand> {
+    match command {
+        TillCommand::Scan { .. } => reply.line.map(|line| TillCommand::VoidLine { line, quantity: None }),
+        TillCommand::ToggleReturn => Some(TillCommand::ToggleReturn),
+        _ => None,
     }
 }

@@ -1,27 +1,30 @@
 //! Answering the till's prompts: an age, a code, a price, a weight, a supervisor's approval.
 
 use crossterm::event::{KeyCode, KeyEvent};
+use domain::ids::OperatorNumber;
 use domain::quantity::Quantity;
 use messages::v1::till::{Answer, Ask, TillCommand};
 use messages::v1::view::{TillMode, TillView};
 
 use super::form::Step;
+use super::list::{by_digit, moved};
+use super::typing::Doubt;
 use super::{Action, FieldKind, Form, FormKind, Screen};
 use crate::tui::entry::{self, Keyed};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Asking {
     pub ask: Ask,
-    /// `None` for a yes-or-no question.
+    /// `None` for a yes-or-no question and for a choice of items.
     pub form: Option<Form>,
-    /// The next scan is a supervisor's card.
-    pub by_card: bool,
+    /// The selected item of a choice. At first there is none, so that a scanner's Enter picks nothing.
+    pub at: Option<usize>,
 }
 
 impl Asking {
     fn new(ask: Ask) -> Asking {
         let kind = match &ask {
-            Ask::Age { .. } => None,
+            Ask::Age { .. } | Ask::Item { .. } => None,
             Ask::Mark { .. } => Some(FormKind::Mark),
             Ask::Price { .. } => Some(FormKind::Price),
             Ask::Quantity { .. } => Some(FormKind::Quantity),
@@ -29,7 +32,7 @@ impl Asking {
             Ask::Pin { .. } => Some(FormKind::CardPin),
             Ask::Approval { .. } => Some(FormKind::Approve),
         };
-        Asking { ask, form: kind.map(Form::new), by_card: false }
+        Asking { ask, form: kind.map(Form::new), at: None }
     }
 }
 
@@ -51,11 +54,23 @@ impl Screen {
     }
 
     pub(in crate::tui) fn asks_yes_or_no(&self) -> bool {
-        self.asking.as_ref().is_some_and(|asking| asking.form.is_none())
+        self.asking.as_ref().is_some_and(|asking| matches!(asking.ask, Ask::Age { .. }))
     }
 
     pub(super) fn key_on_asking(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
         let asking = self.asking.as_mut()?;
+        if let Ask::Item { items, .. } = &asking.ask {
+            let selected = asking.at.and_then(|at| items.get(at)).map(|item| item.code.clone());
+            return match (key.code, selected) {
+                (KeyCode::Esc, _) => self.send_by_hand(TillCommand::Decline),
+                (KeyCode::Enter, Some(code)) => self.send_by_hand(TillCommand::Answer(Answer::Item(code))),
+                (code, _) => {
+                    let arrow = asking.at.map_or_else(|| moved(0, 1, code), |at| moved(at, items.len(), code));
+                    asking.at = by_digit(code).filter(|row| *row < items.len()).or(arrow);
+                    asking.at.is_none().then_some(Action::Bell)
+                }
+            };
+        }
         let Some(form) = &mut asking.form else {
             // Enter is not a yes here: it may be the end of a scan.
             return match key.code {
@@ -70,10 +85,7 @@ impl Screen {
         };
         match (&asking.ask, key.code) {
             (Ask::Quantity { .. }, KeyCode::Char('/')) => return self.weigh_what_is_asked(view),
-            (Ask::Approval { .. }, KeyCode::F(4)) => {
-                asking.by_card = !asking.by_card;
-                return None;
-            }
+            (Ask::Approval { .. }, KeyCode::Esc) if !self.scripted => return self.send_by_hand(TillCommand::Decline),
             _ => {}
         }
         let step = form.key(key);
@@ -88,15 +100,21 @@ impl Screen {
         match &mut self.asking {
             Some(Asking { ask: Ask::Mark { .. }, .. }) => self.send_scanned(TillCommand::Answer(Answer::Mark(data))),
             Some(Asking { ask: Ask::Gift { .. }, .. }) => self.send_scanned(TillCommand::Answer(Answer::Gift(data))),
-            Some(Asking { ask: Ask::Approval { .. }, form: Some(form), by_card }) if *by_card => {
-                // A card needs no PIN.
-                *by_card = false;
-                form.fill(FieldKind::Operator, &data);
-                form.go_to(FieldKind::Reason);
-                None
+            Some(Asking { ask: Ask::Approval { .. }, .. }) => self.look_up(data.clone(), Doubt::Badge(data)),
+            asking => {
+                asking.iter_mut().for_each(|asking| asking.at = None);
+                self.refuse("scan_while_asked", Some(data))
             }
-            _ => self.refuse("scan_while_asked", Some(data)),
         }
+    }
+
+    /// A badge needs no PIN. It approves what is asked, or else unlocks the till.
+    pub(super) fn badge(&mut self, data: String) -> Option<Action> {
+        let (operator, pin) = (OperatorNumber(data), String::new());
+        self.send_scanned(match self.asking {
+            Some(_) => TillCommand::Approve { operator, pin, reason: String::new() },
+            None => TillCommand::SignOn { operator, pin },
+        })
     }
 
     /// Answers a weight prompt from the scale; a typed quantity is the tare.

@@ -1,9 +1,8 @@
-//! A return with a receipt: choosing the lines, their quantities and the refund tender.
+//! A return with a receipt: choosing the lines, their quantities, and a refund or an exchange.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use domain::quantity::Quantity;
-use domain::tender::TenderKind;
-use messages::v1::receipt::FoundReceipt;
+use messages::v1::receipt::{FoundReceipt, Tender};
 use messages::v1::till::{ReturnLine, TillCommand};
 
 use super::list::moved;
@@ -19,8 +18,8 @@ pub struct Back {
     pub at: usize,
     /// The quantity that is being typed for the line.
     pub entry: Entry,
-    /// The lines are chosen; the refund tender is next.
-    pub paying: bool,
+    /// What goes back and how, once the lines are chosen.
+    pub refund: Option<Vec<Tender>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,29 +40,49 @@ impl Back {
             .map(|line| BackLine { line: line.line, left: left(line.line, line.quantity), taken: Quantity::ZERO })
             .filter(|line| line.left.is_positive())
             .collect();
-        Back { lines, found, at: 0, entry: Entry::default(), paying: false }
+        Back { lines, found, at: 0, entry: Entry::default(), refund: None }
     }
 
-    fn command(&self, tender: TenderKind) -> TillCommand {
+    fn chosen(&self) -> Vec<ReturnLine> {
         let lines = self.lines.iter().filter(|line| line.taken.is_positive());
-        let lines = lines.map(|line| ReturnLine { line: line.line, quantity: line.taken }).collect();
-        TillCommand::Return { of: Some(self.found.receipt.uid), lines, tender }
+        lines.map(|line| ReturnLine { line: line.line, quantity: line.taken }).collect()
+    }
+
+    /// Adds a scan to the first of its lines that has something left. False if none has.
+    pub(super) fn pick(&mut self, picked: &[ReturnLine]) -> bool {
+        let with_room = |pick: &ReturnLine| {
+            let at = self.lines.iter().position(|line| line.line == pick.line && line.taken < line.left)?;
+            Some((at, pick.quantity))
+        };
+        let Some((at, quantity)) = picked.iter().find_map(with_room) else { return false };
+        let line = &mut self.lines[at];
+        line.taken = (line.taken + quantity).min(line.left);
+        (self.at, self.refund) = (at, None);
+        true
     }
 }
 
 impl Screen {
+    pub(super) fn scan_on_back(&mut self, data: String) -> Option<Action> {
+        let Page::Back(back) = &self.page else { return None };
+        self.send_scanned(TillCommand::PickReturn { of: back.found.receipt.uid, data })
+    }
+
     pub(super) fn key_on_back(&mut self, key: KeyEvent) -> Option<Action> {
         let Page::Back(back) = &mut self.page else { return None };
-        if back.paying {
+        let (of, lines) = (back.found.receipt.uid, back.chosen());
+        if key.code == KeyCode::F(8) && !lines.is_empty() && back.entry.is_empty() {
+            return self.send_by_hand(TillCommand::Exchange { of, lines });
+        }
+        if back.refund.is_some() {
             if matches!(key.code, KeyCode::Esc | KeyCode::F(7)) {
-                back.paying = false;
+                back.refund = None;
                 return None;
             }
             let name = keys::name_of(&key.code.into());
             let chosen = actions::refunds().find(|(_, known)| known.keys.contains(&name.as_str()));
             let Some((tender, _)) = chosen else { return Some(Action::Bell) };
-            let command = back.command(tender);
-            return self.send_by_hand(command);
+            return self.send_by_hand(TillCommand::Return { of: Some(of), lines, tender });
         }
         if let Some(to) = moved(back.at, back.lines.len(), key.code) {
             back.at = to;
@@ -80,14 +99,17 @@ impl Screen {
                     line.taken = Quantity::ZERO;
                 }
             }
-            KeyCode::Char('+') | KeyCode::F(12) => {
+            KeyCode::Char('+') | KeyCode::F(8 | 12) => {
                 if !back.entry.is_empty() {
                     return self.refuse("finish_entry_first", None);
                 }
-                if back.lines.iter().all(|line| line.taken.is_zero()) {
+                if lines.is_empty() {
                     return self.refuse("nothing_chosen", None);
                 }
-                back.paying = true;
+                if !self.scripted {
+                    return self.send_by_hand(TillCommand::PlanReturn { of, lines });
+                }
+                back.refund = Some(Vec::new());
             }
             KeyCode::Enter => return self.take_back_line(),
             KeyCode::Char(c) if c.is_ascii_digit() || c == '.' || c == ',' => {

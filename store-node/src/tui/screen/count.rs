@@ -43,10 +43,23 @@ impl Count {
         Some(Counted { amount: Money::from_minor(minor), pieces })
     }
 
+    /// The entry that the cursor is in.
+    pub(super) fn field(&mut self) -> &mut Entry {
+        match self.at.checked_sub(1).and_then(|index| self.pieces.get_mut(index)) {
+            Some((_, field)) => field,
+            None => &mut self.sum,
+        }
+    }
+
     /// Pieces were counted, so the sum is not typed.
     pub fn by_pieces(&self) -> bool {
         self.pieces.iter().any(|(_, count)| !count.is_empty())
     }
+}
+
+/// R, on any layout.
+pub(super) fn is_recount(key: KeyEvent) -> bool {
+    matches!(key.code, KeyCode::Char('r' | 'R' | 'к' | 'К'))
 }
 
 impl Screen {
@@ -58,10 +71,7 @@ impl Screen {
         }
         let by_pieces = count.by_pieces();
         let (at, rows) = (count.at, count.pieces.len());
-        let field = match at.checked_sub(1).and_then(|index| count.pieces.get_mut(index)) {
-            Some((_, field)) => field,
-            None => &mut count.sum,
-        };
+        let field = count.field();
         match key.code {
             KeyCode::Esc if !field.is_empty() => field.clear(),
             KeyCode::Esc if at > 0 => count.at = 0,
@@ -90,7 +100,8 @@ impl Screen {
             count.sum.clear();
             return self.refuse("bad_amount", None);
         };
-        let command = if count.closing {
+        // A cashier sees what differs before the shift is closed.
+        let command = if count.closing && self.scripted {
             TillCommand::CloseShift { counted: Some(counted) }
         } else {
             TillCommand::Count { counted }

@@ -9,8 +9,9 @@ use messages::v1::document::CashKind;
 use messages::v1::till::{Answer, TillCommand};
 use messages::v1::view::{TillMode, TillView};
 
+use super::typing::Doubt;
 use super::{Action, Page, Screen};
-use crate::tui::entry::{self, Entry};
+use crate::tui::entry::{self, Entry, Keyed};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormKind {
@@ -31,6 +32,8 @@ pub enum FormKind {
     },
     Park,
     FindSale,
+    /// `code` or `3*code` of what is bought back.
+    BuyBack,
     ReturnByFiscalCode,
     /// The number of a gift card that pays this much.
     Gift {
@@ -122,6 +125,7 @@ impl FormKind {
             }
             FormKind::ChangePrice { .. } => ("menu-line-price", None, &[(Amount, "field-price"), REASON]),
             FormKind::Park => ("form-park", Some("lead-park"), &[(Reason, "field-name")]),
+            FormKind::BuyBack => ("menu-buy-back", Some("lead-buy-back"), &[(Code, "field-code")]),
             FormKind::FindSale => ("menu-return-receipt", Some("lead-find-sale"), &[(Code, "field-sale")]),
             FormKind::ReturnByFiscalCode => {
                 ("menu-return-fiscal", Some("lead-fiscal-code"), &[(Code, "field-fiscal-code")])
@@ -211,6 +215,10 @@ impl Form {
             }
             FormKind::ChangePrice { line } => TillCommand::ChangePrice { line, price: amount, reason },
             FormKind::Park => TillCommand::Park { name: reason },
+            FormKind::BuyBack => match Keyed::read(&code) {
+                Keyed::Code { data, quantity } => TillCommand::BuyBack { data, quantity },
+                Keyed::Quantity(_) | Keyed::BadQuantity => return None,
+            },
             FormKind::FindSale => TillCommand::FindSale { text: code },
             FormKind::ReturnByFiscalCode => TillCommand::ReturnByFiscalCode { code },
             FormKind::Gift { amount } => {
@@ -296,7 +304,8 @@ impl Screen {
     pub(super) fn key_on_form(&mut self, key: KeyEvent) -> Option<Action> {
         let Page::Form(form) = &mut self.page else { return None };
         let was_gift = matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn);
-        let step = form.key(key);
+        let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());
+        let step = if key.code == KeyCode::Esc && empty && !self.scripted { Step::Away } else { form.key(key) };
         if matches!(step, Step::Away) {
             self.page = if was_gift { Page::Payment } else { Page::Base };
         }
@@ -313,7 +322,8 @@ impl Screen {
             }
             return self.refuse("scan_not_here", Some(data));
         };
-        field.value.set(&data);
+        // All that a scan leaves in the field is a quantity for it: `3*`.
+        field.value.set(&format!("{}{data}", field.value.as_str()));
         let command = form.command();
         self.by_hand = false;
         command.map(Action::Send)
@@ -324,12 +334,21 @@ impl Screen {
         if key.code == KeyCode::F(9) && view.mode != TillMode::Locked {
             return self.open_menu();
         }
+        if view.mode == TillMode::Locked && !self.scripted && matches!(key.code, KeyCode::Up | KeyCode::Esc) {
+            // ↑ is for another operator. Esc leads back to the PIN, where whatever is typed stays hidden.
+            self.sign_on.again();
+            self.lock_seen = key.code == KeyCode::Up;
+            return None;
+        }
         let step = self.sign_on.key(key);
         self.stepped(step)
     }
 
     /// A badge may be scanned; money and PINs may not.
-    pub(super) fn scan_on_sign_on(&mut self, data: String) -> Option<Action> {
+    pub(super) fn scan_on_sign_on(&mut self, view: &TillView, data: String) -> Option<Action> {
+        if view.mode == TillMode::Locked {
+            return self.look_up(data.clone(), Doubt::Badge(data));
+        }
         let field = self.sign_on.fields.get_mut(self.sign_on.at)?;
         if field.kind != FieldKind::Operator {
             return self.refuse("scan_not_here", Some(data));

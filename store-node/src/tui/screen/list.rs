@@ -6,7 +6,7 @@ use messages::v1::requests::ParkedReceipt;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 
-use super::{Action, Page, Report, Screen};
+use super::{Action, Page, Question, Report, Screen};
 
 /// How many rows PgUp and PgDn move.
 const PAGE_ROWS: usize = 8;
@@ -20,13 +20,22 @@ pub struct List {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Choices {
     Parked(Vec<ParkedReceipt>),
-    /// The last receipts; `to_read` or to print.
+    /// The last receipts.
     Receipts {
         receipts: Vec<Receipt>,
-        to_read: bool,
+        purpose: Purpose,
     },
     /// The lines of the receipt that waits for the fiscal device.
     TakeOut,
+}
+
+/// What happens to the receipt that is chosen.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Purpose {
+    #[default]
+    Read,
+    Print,
+    CorrectTender,
 }
 
 impl List {
@@ -58,6 +67,11 @@ pub(super) fn by_digit(code: KeyCode) -> Option<usize> {
 }
 
 impl Screen {
+    pub(super) fn list_receipts(&mut self, purpose: Purpose) -> Option<Action> {
+        self.purpose = purpose;
+        self.send_by_hand(TillCommand::ListReceipts)
+    }
+
     pub(super) fn key_on_list(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
         let Page::List(list) = &mut self.page else { return None };
         let count = match &list.choices {
@@ -83,13 +97,14 @@ impl Screen {
                 self.page = Page::Base;
                 parked.and_then(|uid| self.send_by_hand(TillCommand::Recall { parked: Some(uid) }))
             }
-            Choices::Receipts { receipts, to_read } => {
-                let receipt = receipts.into_iter().nth(row)?;
-                if to_read {
-                    return self.open(Page::Report { report: Report::Receipt(Box::new(receipt)), from: 0 });
-                }
+            Choices::Receipts { receipts, purpose } => {
+                let receipt = Box::new(receipts.into_iter().nth(row)?);
                 self.page = Page::Base;
-                self.send_by_hand(TillCommand::Reprint { sequence: Some(receipt.sequence) })
+                match purpose {
+                    Purpose::Read => self.open(Page::Report { report: Report::Receipt(receipt), from: 0 }),
+                    Purpose::Print => self.send_by_hand(TillCommand::Reprint { sequence: Some(receipt.sequence) }),
+                    Purpose::CorrectTender => self.open(Page::Ask(Question::CorrectTender(receipt))),
+                }
             }
             Choices::TakeOut => {
                 let line = view.lines.iter().filter(|line| !line.voided).nth(row).map(|line| line.line);

@@ -1,12 +1,14 @@
 //! Menus and confirmations. No irreversible action takes only one key press.
 
 use crossterm::event::{KeyCode, KeyEvent};
+use domain::tender::TenderKind;
 use messages::v1::document::CashKind;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 
-use super::{Action, Form, FormKind, Page, Question, Screen};
-use crate::tui::actions::{self, Act};
+use super::count::is_recount;
+use super::{Action, Count, Form, FormKind, Page, Question, Screen};
+use crate::tui::actions::{self, Act, On};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Menu {
@@ -29,7 +31,9 @@ pub(super) enum Pick {
     Form(FormKind),
     LineDiscount { percent: bool },
     LinePrice,
+    RemoveDiscount { of_line: bool },
     NoReceipt,
+    CancelExchange,
 }
 
 #[derive(Clone, Copy)]
@@ -66,17 +70,22 @@ const AWAY: [MenuRow; 3] = [
     row('2', "menu-break", Pick::Act(Act::Break)),
     row('3', "menu-sign-off", Pick::Act(Act::SignOff)),
 ];
-const DISCOUNTS: [MenuRow; 5] = [
+const DISCOUNTS: [MenuRow; 7] = [
     row('1', "menu-line-percent", Pick::LineDiscount { percent: true }),
     row('2', "menu-line-sum", Pick::LineDiscount { percent: false }),
     row('3', "menu-receipt-percent", Pick::Form(FormKind::Discount { line: None, percent: true })),
     row('4', "menu-line-price", Pick::LinePrice),
     row('5', "menu-receipt-sum", Pick::Form(FormKind::Discount { line: None, percent: false })),
+    row('6', "menu-line-remove", Pick::RemoveDiscount { of_line: true }),
+    row('7', "menu-receipt-remove", Pick::RemoveDiscount { of_line: false }),
 ];
-const RETURNS: [MenuRow; 3] = [
+const RETURNS: [MenuRow; 6] = [
     row('1', "menu-return-receipt", Pick::Form(FormKind::FindSale)),
     row('2', "menu-return-no-receipt", Pick::NoReceipt),
     row('3', "menu-return-fiscal", Pick::Form(FormKind::ReturnByFiscalCode)),
+    row('4', "menu-buy-back", Pick::Act(Act::BuyBack)),
+    row('5', "menu-correct", Pick::Act(Act::CorrectTender)),
+    row('6', "menu-cancel-exchange", Pick::CancelExchange),
 ];
 const SETTLE: [MenuRow; 2] = [
     row('1', "menu-settle-made", Pick::Form(FormKind::Settle { made: true })),
@@ -143,6 +152,11 @@ impl Screen {
                     _ => FormKind::ChangePrice { line },
                 })
             }
+            Pick::RemoveDiscount { of_line } => {
+                let line = self.chosen(view).map(|line| line.line).filter(|_| of_line);
+                self.open(Page::Ask(Question::RemoveDiscount { line }))
+            }
+            Pick::CancelExchange => self.open(Page::Ask(Question::CancelExchange)),
             Pick::NoReceipt => {
                 self.page = Page::Base;
                 self.send_by_hand(TillCommand::ToggleReturn)
@@ -153,16 +167,46 @@ impl Screen {
     pub(super) fn key_on_question(&mut self, key: KeyEvent) -> Option<Action> {
         let Page::Ask(question) = &self.page else { return None };
         let question = question.clone();
-        let again = matches!((&question, key.code), (Question::Void { .. }, KeyCode::Char('-') | KeyCode::Delete));
-        if !again && !matches!(key.code, KeyCode::Esc | KeyCode::Enter) {
-            return None;
+        let tender = match self.shop.act_of(&key, On::Payment) {
+            Some(Act::Pay(tender @ (TenderKind::Cash | TenderKind::Card | TenderKind::Qr))) => Some(tender),
+            _ => None,
+        };
+        // Questions that follow a typed number have keys of their own: Enter and + are what the hand presses next.
+        let yes = match question {
+            Question::Number { .. } => matches!(key.code, KeyCode::Char('*' | 'y' | 'Y' | 'д' | 'Д')),
+            Question::CloseShift { .. } if is_recount(key) => {
+                return self.open(Page::Count(Count::new(true, &self.shop.cash)));
+            }
+            Question::CloseShift { .. } => matches!(key.code, KeyCode::Char('z' | 'Z' | 'я' | 'Я')),
+            Question::Void { .. } => matches!(key.code, KeyCode::Enter | KeyCode::Char('-') | KeyCode::Delete),
+            Question::CorrectTender(_) => tender.is_some(),
+            _ => key.code == KeyCode::Enter,
+        };
+        if !yes && key.code != KeyCode::Esc {
+            return Some(Action::Bell);
         }
         self.page = Page::Base;
         match question {
-            _ if key.code == KeyCode::Esc => None,
+            Question::Number { command, behind, .. } => {
+                (self.page, self.confirmed) = (*behind, yes);
+                if !yes {
+                    self.type_number_again();
+                    return None;
+                }
+                self.send_by_hand(*command)
+            }
+            _ if !yes => None,
+            Question::CloseShift { counted, .. } => {
+                self.send_by_hand(TillCommand::CloseShift { counted: Some(counted) })
+            }
             Question::Void { line } => self.send_by_hand(TillCommand::VoidLine { line, quantity: None }),
             Question::Cancel | Question::GiveUp => self.send_by_hand(TillCommand::Cancel),
             Question::CloseExpired => self.send_by_hand(TillCommand::CloseShift { counted: None }),
+            Question::RemoveDiscount { line } => self.send_by_hand(TillCommand::RemoveDiscount { line }),
+            Question::CancelExchange => self.send_by_hand(TillCommand::CancelExchange),
+            Question::CorrectTender(sale) => {
+                self.send_by_hand(TillCommand::CorrectTender { sequence: Some(sale.sequence), tender: tender? })
+            }
             Question::Leave => Some(Action::Leave),
         }
     }

@@ -3,9 +3,9 @@
 use domain::money::Money;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-use messages::v1::till::ItemShown;
+use messages::v1::till::{Counted, ItemShown, TillCommand};
 
-use super::{Back, Count, Form, List, Menu, Search};
+use super::{Back, Count, Form, List, Menu, Search, Unusual};
 
 /// A success message, cleared by the next key. The first field is the key of its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,15 +17,33 @@ pub enum Notice {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Question {
+pub(in crate::tui) enum Question {
     Void {
         line: u32,
     },
     Cancel,
+    /// Of a line, or of the whole receipt.
+    RemoveDiscount {
+        line: Option<u32>,
+    },
+    CancelExchange,
+    /// How was this sale really paid?
+    CorrectTender(Box<Receipt>),
     /// Cancel a receipt that is paid but not fiscalised.
     GiveUp,
     /// Close a shift that is too old, without a count.
     CloseExpired,
+    /// Close the shift with this count. A blind count has no `over_short`.
+    CloseShift {
+        counted: Counted,
+        over_short: Option<Money>,
+    },
+    /// Is the number in the command meant? Either answer leads back to the page `behind`.
+    Number {
+        number: Unusual,
+        command: Box<TillCommand>,
+        behind: Box<Page>,
+    },
     Leave,
 }
 
@@ -40,7 +58,6 @@ pub enum Report {
     Count {
         counted: Money,
         over_short: Option<Money>,
-        totals: Option<Box<ShiftTotals>>,
     },
     Item(Box<ItemShown>),
     Receipt(Box<Receipt>),

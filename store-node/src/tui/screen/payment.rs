@@ -62,6 +62,14 @@ impl Screen {
         }
     }
 
+    /// In a script the key undoes an account's payment first, even if cash was taken after it.
+    pub(super) fn undo_tender(&mut self, view: &TillView) -> Option<Action> {
+        let points = view.account.as_ref().is_some_and(|account| account.burned.is_positive());
+        let account = points || view.tenders.iter().any(|paid| paid.tender.wallet().is_some());
+        self.entry.clear();
+        self.send_by_hand(if self.scripted && account { TillCommand::GiveBack } else { TillCommand::UndoTender })
+    }
+
     /// The cash that was typed; its change is taken in points.
     pub(super) fn change_to_points(&mut self, typed: &str) -> Option<Action> {
         self.entry.clear();

@@ -2,13 +2,13 @@
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use messages::v1::receipt::ReceiptLine;
-use messages::v1::till::TillCommand;
+use messages::v1::till::{DiscountBy, TillCommand};
 use messages::v1::view::TillView;
 
 use super::list::moved;
-use super::{Action, Count, FormKind, Menu, Page, Question, Screen};
+use super::{Action, Count, Form, FormKind, Menu, Page, Purpose, Question, Screen};
 use crate::tui::actions::{Act, On};
-use crate::tui::entry::Keyed;
+use crate::tui::entry::{Keyed, hundredths};
 use crate::tui::shop::Spoken;
 
 /// Longest quantity before the `*` in a scan: "999999.999".
@@ -16,8 +16,12 @@ const QUANTITY_CHARS_MAX: usize = 10;
 
 impl Screen {
     pub(super) fn key_on_sale(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
-        // Inside a code, a minus is a character and not the void key.
-        let in_code = key.code == KeyCode::Char('-') && !self.entry.is_empty();
+        // Inside a code, a minus or a percent sign is a character and not a key.
+        let in_code = match key.code {
+            KeyCode::Char('-') => !self.entry.is_empty(),
+            KeyCode::Char('%') => !self.entry.is_empty() && hundredths(self.entry.as_str()).is_none(),
+            _ => false,
+        };
         if let Some(act) = self.shop.act_of(&key, On::Sale).filter(|_| !in_code) {
             return self.act(view, act, None);
         }
@@ -37,6 +41,7 @@ impl Screen {
     }
 
     pub(super) fn scan_on_sale(&mut self, data: String) -> Option<Action> {
+        self.selected = None;
         // `3*`, then the scanner: the quantity waits in the entry for its code.
         if let Keyed::Quantity(quantity) = Keyed::read(self.entry.as_str()) {
             self.entry.clear();
@@ -58,7 +63,7 @@ impl Screen {
         let typed = match (spoken, act) {
             (Some(spoken), _) => spoken.argument,
             (None, Act::Weigh | Act::Search | Act::CheckPrice | Act::Customer | Act::Discount) => self.entry.take(),
-            (None, Act::Pay(_) | Act::Burn | Act::ChangeToPoints) => self.entry.take(),
+            (None, Act::Pay(_) | Act::Burn | Act::ChangeToPoints | Act::PercentOff) => self.entry.take(),
             (None, _) => String::new(),
         };
         match act {
@@ -72,7 +77,7 @@ impl Screen {
             Act::Quantity => self.keyed(view, &typed),
             Act::Weigh => self.weigh(&typed),
             Act::Clear => {
-                self.refusals.pop_front();
+                self.refusals.pop_back();
                 if self.entry.is_empty() {
                     self.selected = None;
                 }
@@ -89,6 +94,14 @@ impl Screen {
             Act::Discount => match self.chosen(view).map(|line| line.line) {
                 Some(line) => self.discount_form(Some(line), &typed),
                 None => self.refuse("no_line", None),
+            },
+            Act::PercentOff => match hundredths(&typed) {
+                Some(hundredths) => {
+                    let by = DiscountBy::Percent { hundredths };
+                    self.send_by_hand(TillCommand::Discount { line: None, by, reason: String::new() })
+                }
+                None if typed.is_empty() => self.open_form(FormKind::Discount { line: None, percent: true }),
+                None => self.refuse("bad_percent", None),
             },
             Act::Repeat => self.send_by_hand(TillCommand::RepeatLast),
             Act::Park if view.lines.is_empty() => self.send_by_hand(TillCommand::ListParked),
@@ -109,7 +122,7 @@ impl Screen {
             Act::Leave => self.open(Page::Ask(Question::Leave)),
             Act::Pay(tender) => self.pay(view, tender, &typed),
             Act::Burn => self.burn(view, &typed),
-            Act::GiveBack => self.send_by_hand(TillCommand::GiveBack),
+            Act::GiveBack => self.undo_tender(view),
             Act::ChangeToPoints => self.change_to_points(&typed),
             Act::ToReceipt => self.open(Page::Base),
             Act::CashIn => self.open(Page::Menu { menu: Menu::CashIn, at: 0 }),
@@ -118,9 +131,12 @@ impl Screen {
             Act::ReportX => self.send_by_hand(TillCommand::ReportX),
             Act::CloseShift => self.open(Page::Count(Count::new(true, &self.shop.cash))),
             Act::Count => self.open(Page::Count(Count::new(false, &self.shop.cash))),
-            Act::Reprint | Act::Journal => {
-                self.to_read = act == Act::Journal;
-                self.send_by_hand(TillCommand::ListReceipts)
+            Act::Reprint => self.list_receipts(Purpose::Print),
+            Act::Journal => self.list_receipts(Purpose::Read),
+            Act::CorrectTender => self.list_receipts(Purpose::CorrectTender),
+            Act::BuyBack => {
+                let typed = self.entry.take();
+                self.open(Page::Form(Form::filled(FormKind::BuyBack, &typed)))
             }
             Act::Train => self.send_by_hand(TillCommand::Train { on: !view.training }),
             Act::CancelReceipt => self.open(Page::Ask(Question::Cancel)),
@@ -160,7 +176,7 @@ impl Screen {
         if !self.entry.is_empty() {
             return self.refuse("finish_entry_first", None);
         }
-        if view.lines.iter().any(|line| !line.voided) {
+        if view.lines.iter().any(|line| !line.voided) || view.exchange.is_some() {
             self.selected = None;
             self.page = Page::Payment;
         }

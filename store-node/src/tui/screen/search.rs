@@ -3,6 +3,7 @@
 //! Digits go into the search text until Enter or ↓ moves to the list, where they select one of the first nine rows.
 
 use crossterm::event::{KeyCode, KeyEvent};
+use domain::ids::ItemCode;
 use domain::quantity::Quantity;
 use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
@@ -88,10 +89,15 @@ impl Screen {
                 _ => return Some(Action::Bell),
             },
         };
-        let code = search.items.get(row).map(|item| item.code.0.clone())?;
+        let code = search.items.get(row).map(|item| item.code.clone())?;
         let quantity = search.quantity;
+        self.sell_chosen(code, quantity)
+    }
+
+    fn sell_chosen(&mut self, code: ItemCode, quantity: Option<Quantity>) -> Option<Action> {
         self.page = Page::Base;
-        self.send_by_hand(TillCommand::Scan { data: code, quantity })
+        self.chosen_item = Some(code.clone());
+        self.send_by_hand(TillCommand::Scan { data: code.0, quantity })
     }
 
     fn key_on_search_text(&mut self, key: KeyEvent) -> Option<Action> {
@@ -144,11 +150,8 @@ impl Screen {
 
     /// Sells the item on a quick key, counted from 0.
     pub(super) fn sell_quick(&mut self, index: usize, quantity: Option<Quantity>) -> Option<Action> {
-        match self.shop.quick_keys.keys.get(index).map(|key| key.item.0.clone()) {
-            Some(code) => {
-                self.page = Page::Base;
-                self.send_by_hand(TillCommand::Scan { data: code, quantity })
-            }
+        match self.shop.quick_keys.keys.get(index).map(|key| key.item.clone()) {
+            Some(code) => self.sell_chosen(code, quantity),
             None => self.refuse("no_such_quick_key", None),
         }
     }

@@ -14,6 +14,7 @@ impl Screen {
             KeyCode::Char('s' | 'S' | 'ы' | 'Ы' | 'і' | 'І') if lost => {
                 self.open(Page::Menu { menu: Menu::Settle, at: 0 })
             }
+            KeyCode::F(7) if lost => self.send_by_hand(TillCommand::Park { name: String::new() }),
             _ => Some(Action::Bell),
         }
     }

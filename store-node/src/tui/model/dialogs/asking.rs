@@ -1,12 +1,14 @@
 //! Dialogs for the till's prompts.
 
+use domain::rights::Asked;
 use messages::v1::till::Ask;
+use messages::v1::view::{ApprovalShown, TillView};
 
 use super::{Dialog, DialogRow, fields, said};
 use crate::tui::screen::Asking;
 use crate::tui::texts::Texts;
 
-pub(super) fn asking(asking: &Asking, texts: &Texts) -> Dialog {
+pub(super) fn asking(asking: &Asking, view: &TillView, texts: &Texts) -> Dialog {
     let of_item = |title, name: &String, what| {
         (texts.say(title), vec![DialogRow::Text(name.clone()), DialogRow::Text(what)], "foot-answer")
     };
@@ -24,14 +26,17 @@ pub(super) fn asking(asking: &Asking, texts: &Texts) -> Dialog {
         Ask::Quantity { name } => of_item("asks-quantity-title", name, texts.say("asks-quantity")),
         Ask::Gift { name } => of_item("asks-gift-title", name, texts.say("lead-gift")),
         Ask::Pin { name } => of_item("asks-pin-title", name, texts.say("asks-pin")),
+        Ask::Item { code, items } => {
+            let rows = items.iter().enumerate().map(|(index, item)| DialogRow::Choice {
+                key: (index + 1).to_string(),
+                left: item.name.clone(),
+                right: format!("{:>14} {:>12}", item.code.0, texts.money(item.price)),
+                chosen: asking.at == Some(index),
+            });
+            (texts.say_with("asks-item-title", [("code", code.as_str().into())]), rows.collect(), "foot-item")
+        }
         Ask::Approval { right } => {
-            let key = format!("right-{}", right.replace('_', "-"));
-            let right = texts.find(&key).unwrap_or_else(|| right.clone());
-            let mut rows = vec![DialogRow::Text(texts.say_with("asks-approval", [("right", right.into())]))];
-            if asking.by_card {
-                rows.push(DialogRow::Text(texts.say("asks-card")));
-            }
-            (texts.say("asks-approval-title"), rows, "foot-approval")
+            (texts.say("asks-approval-title"), approval(right, view.approval.as_deref(), texts), "foot-approval")
         }
     };
     if let Some(form) = &asking.form {
@@ -39,4 +44,30 @@ pub(super) fn asking(asking: &Asking, texts: &Texts) -> Dialog {
         rows.extend(fields(form, texts));
     }
     said(title, rows, texts.say(foot))
+}
+
+/// Why a supervisor is needed, and for what item and amount.
+fn approval(right: &str, shown: Option<&ApprovalShown>, texts: &Texts) -> Vec<DialogRow> {
+    let size = |asked| match asked {
+        Asked::Discount { hundredths } => Some(format!("{} %", texts.percent(hundredths.into()))),
+        Asked::Voids { sum } | Asked::ReturnsWithoutReceipt { sum } => Some(texts.money(sum)),
+        _ => None,
+    };
+    let mut rows = Vec::new();
+    if let Some(limit) = shown.and_then(|shown| size(shown.limit?)) {
+        rows.push(DialogRow::Text(texts.say_with("asks-over-limit", [("limit", limit.into())])));
+    }
+    let right = texts.find(&format!("right-{}", right.replace('_', "-"))).unwrap_or_else(|| right.to_owned());
+    let what = match shown.and_then(|shown| size(shown.asked)) {
+        Some(size) => format!("{right}, {size}"),
+        None => right,
+    };
+    rows.push(DialogRow::Text(texts.say_with("asks-approval", [("right", what.into())])));
+    if let Some(ApprovalShown { item, amount, .. }) =
+        shown.filter(|shown| shown.item.is_some() || shown.amount.is_some())
+    {
+        let left = item.clone().unwrap_or_else(|| texts.say("field-amount"));
+        rows.push(DialogRow::Sum { left, right: amount.map(|amount| texts.money(amount)).unwrap_or_default() });
+    }
+    rows
 }

@@ -2,18 +2,17 @@
 
 use super::{Dialog, DialogRow, WIDE};
 use crate::tui::actions::{self, Known, On};
-use crate::tui::model::keys_of;
 use crate::tui::screen::{Screen, Stage};
 use crate::tui::texts::{Language, Texts};
 
-pub(super) fn help(screen: &Screen, stage: Stage, from: usize, texts: &Texts) -> Dialog {
+/// `keys` are those of the bottom line.
+pub(super) fn help(screen: &Screen, stage: Stage, keys: Vec<(String, String)>, from: usize, texts: &Texts) -> Dialog {
     let rows = match stage {
-        Stage::Sale => on(On::Sale, screen, texts, &["help-quantity", "help-weigh", "help-quick", "help-words"]),
-        Stage::Payment { .. } => on(On::Payment, screen, texts, &["help-cash", "help-part", "help-words"]),
-        _ => keys_of(stage, &screen.shop)
-            .into_iter()
-            .map(|(key, word)| DialogRow::Pair { left: key, right: texts.say(word) })
-            .collect(),
+        Stage::Sale => {
+            on(On::Sale, screen, texts, &["help-quantity", "help-percent", "help-weigh", "help-quick", "help-words"])
+        }
+        Stage::Payment { .. } => on(On::Payment, screen, texts, &["help-cash", "help-part", "help-undo", "help-words"]),
+        _ => keys.into_iter().map(|(left, right)| DialogRow::Pair { left, right }).collect(),
     };
     Dialog { from, ..Dialog::new(texts.say("help-title"), rows, texts.say("foot-help"), WIDE) }
 }

@@ -1,11 +1,11 @@
 //! Dialogs for choosing receipts, lines or goods.
 
+use domain::tender::TenderKind;
 use messages::v1::view::TillView;
 
-use super::{Dialog, DialogRow, NARROW, WIDE, line_name, said};
-use crate::tui::actions;
+use super::{Dialog, DialogRow, NARROW, WIDE, line_name, said, sum};
 use crate::tui::model::figures::tender_key;
-use crate::tui::screen::{Back, Choices, List, Screen, Search};
+use crate::tui::screen::{Back, Choices, List, Purpose, Screen, Search};
 use crate::tui::texts::Texts;
 
 /// The digit of a row, if it has one.
@@ -30,7 +30,7 @@ pub(super) fn list(list: &List, view: &TillView, texts: &Texts) -> Dialog {
             });
             ("list-parked", "foot-list", rows.collect())
         }
-        Choices::Receipts { receipts, to_read } => {
+        Choices::Receipts { receipts, purpose } => {
             let rows = receipts.iter().enumerate().map(|(index, receipt)| {
                 let number = format!("{:08}", receipt.sequence);
                 let tenders: Vec<String> =
@@ -40,7 +40,12 @@ pub(super) fn list(list: &List, view: &TillView, texts: &Texts) -> Dialog {
                     if receipt.kind == domain::receipt::ReceiptKind::Return { -receipt.total } else { receipt.total };
                 choice(index, left, texts.money(total))
             });
-            (if *to_read { "menu-journal" } else { "menu-reprint" }, "foot-list", rows.collect())
+            let title = match purpose {
+                Purpose::Read => "menu-journal",
+                Purpose::Print => "menu-reprint",
+                Purpose::CorrectTender => "menu-correct",
+            };
+            (title, "foot-list", rows.collect())
         }
         Choices::TakeOut => {
             let lines = view.lines.iter().filter(|line| !line.voided).enumerate();
@@ -54,16 +59,20 @@ pub(super) fn list(list: &List, view: &TillView, texts: &Texts) -> Dialog {
 pub(super) fn back(back: &Back, texts: &Texts) -> Dialog {
     let sale = &back.found.receipt;
     let title = texts.say_with("back-title", [("n", format!("{:08}", sale.sequence).into())]);
-    if back.paying {
-        let paid = sale.tenders.iter().map(|paid| {
-            let right = texts.money(paid.amount);
-            DialogRow::Sum { left: texts.say(&tender_key(paid.tender)), right }
-        });
-        let mut rows = vec![DialogRow::Text(texts.say("back-paid"))];
-        rows.extend(paid);
+    if let Some(refund) = &back.refund {
+        let (withheld, money): (Vec<_>, Vec<_>) = refund.iter().partition(|part| part.tender == TenderKind::Points);
+        let mut rows = vec![sum(texts, "to-give-back", money.iter().map(|part| part.amount).sum())];
+        rows.extend(money.iter().map(|part| {
+            let card = part.proof.as_ref().map_or("", |proof| &proof.card);
+            let left = format!("  {} {card}", texts.say(&tender_key(part.tender)));
+            DialogRow::Sum { left, right: texts.money(part.amount) }
+        }));
+        rows.extend(withheld.iter().map(|part| sum(texts, "back-withheld", part.amount)));
         rows.extend([DialogRow::Blank, DialogRow::Text(texts.say("back-how"))]);
-        let ways = actions::refunds().map(|(tender, known)| (known.keys[0].to_owned(), texts.say(&tender_key(tender))));
-        rows.extend(ways.map(|(left, right)| DialogRow::Pair { left, right }));
+        let only_cash = money.iter().all(|part| part.tender == TenderKind::Cash);
+        let ways = [("F2", "back-as-paid"), ("+", "back-in-cash"), ("F8", "back-exchange")];
+        let ways = ways.into_iter().skip(usize::from(only_cash));
+        rows.extend(ways.map(|(key, text)| DialogRow::Pair { left: key.to_owned(), right: texts.say(text) }));
         return said(title, rows, texts.say("foot-back-pay"));
     }
     let mut rows = vec![DialogRow::Choice {

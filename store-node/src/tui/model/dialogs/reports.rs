@@ -23,11 +23,9 @@ pub(super) fn report(report: &Report, from: usize, texts: &Texts) -> Dialog {
             rows.extend(over_short.map(|amount| over_short_row(amount, texts)));
             (texts.say("report-z"), rows, NARROW)
         }
-        Report::Count { counted, over_short, totals } => {
-            let mut rows = vec![sum(texts, "counted", *counted)];
-            rows.extend(totals.as_ref().map(|totals| sum(texts, "cash-expected", totals.cash_expected)));
-            rows.extend(over_short.map(|amount| over_short_row(amount, texts)));
-            (texts.say("menu-count"), rows, NARROW)
+        Report::Count { counted, over_short } => {
+            let rows = count_rows(*counted, *over_short, texts);
+            return Dialog::new(texts.say("menu-count"), rows, texts.say("foot-recount"), NARROW);
         }
         Report::Item(item) => (texts.say("form-price"), item_rows(item, texts), WIDE),
         Report::Receipt(receipt) => {
@@ -35,10 +33,17 @@ pub(super) fn report(report: &Report, from: usize, texts: &Texts) -> Dialog {
             (texts.say_with("receipt-number", [("n", number.into())]), receipt_rows(receipt, texts), WIDE)
         }
         Report::Notes(notes) => {
-            (texts.say("notes-title"), notes.iter().map(|note| DialogRow::Text(note.clone())).collect(), WIDE)
+            (texts.say("notes-title"), notes.iter().map(|note| DialogRow::Text(texts.note(note))).collect(), WIDE)
         }
     };
     Dialog { from, ..Dialog::new(title, rows, texts.say("foot-close"), width) }
+}
+
+/// What was counted and, unless the count is blind, how it differs.
+pub(super) fn count_rows(counted: Money, over_short: Option<Money>, texts: &Texts) -> Vec<DialogRow> {
+    let differs =
+        over_short.map(|amount| [sum(texts, "cash-expected", counted - amount), over_short_row(amount, texts)]);
+    [sum(texts, "counted", counted)].into_iter().chain(differs.into_iter().flatten()).collect()
 }
 
 pub(super) fn count(count: &Count, texts: &Texts) -> Dialog {
@@ -53,8 +58,9 @@ pub(super) fn count(count: &Count, texts: &Texts) -> Dialog {
         value: pieces.as_str().to_owned(),
         at: count.at == index + 1,
     }));
-    let title = if count.closing { "menu-z" } else { "menu-count" };
-    Dialog::new(texts.say(title), rows, texts.say("foot-count"), NARROW)
+    let (title, lead) = if count.closing { ("menu-z", "lead-close") } else { ("menu-count", "lead-count") };
+    rows.insert(0, DialogRow::Text(texts.say(lead)));
+    Dialog::new(texts.say(title), rows, texts.say("foot-count"), WIDE)
 }
 
 fn item_rows(item: &ItemShown, texts: &Texts) -> Vec<DialogRow> {

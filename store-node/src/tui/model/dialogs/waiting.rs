@@ -47,7 +47,7 @@ pub(super) fn terminal(
         rows.push(DialogRow::Text(texts.say("terminal-lost")));
         rows.extend(reason(screen, view, texts));
         rows.push(DialogRow::Blank);
-        rows.extend(all(texts, &["waiting-safe", "terminal-do-r", "terminal-do-s"]));
+        rows.extend(all(texts, &["waiting-safe", "terminal-do-r", "terminal-do-s", "terminal-do-park"]));
         return said(texts.say("terminal-lost-title"), rows, texts.say("terminal-lost-foot"));
     }
     let seconds = work.map_or(0, |work| now.signed_duration_since(work.since).num_seconds().max(0));

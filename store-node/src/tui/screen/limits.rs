@@ -1,0 +1,92 @@
+//! The question about a typed number that is over the shop's limit. A number within it is sent at once.
+
+use std::mem::take;
+
+use domain::money::Money;
+use domain::quantity::{Quantity, Unit};
+use domain::tender::TenderKind;
+use messages::v1::catalogue::Item;
+use messages::v1::till::{Answer, TillCommand};
+use messages::v1::view::TillView;
+
+use super::typing::Doubt;
+use super::{Action, FieldKind, Page, Question, Screen};
+
+/// A number that is probably a mistake.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::tui) enum Unusual {
+    /// Cash from the customer.
+    Cash(Money),
+    /// With the key of the question's text.
+    Amount(&'static str, Money),
+    Quantity(Quantity, Unit),
+}
+
+impl Screen {
+    /// Sends the command, or asks about its number first.
+    pub(super) fn check_limits(&mut self, view: &TillView, command: TillCommand) -> Option<Action> {
+        let limits = self.limits;
+        let amount = |text, amount: Money, max| (amount > max).then_some(Unusual::Amount(text, amount));
+        let unusual = match &command {
+            TillCommand::Pay { tender: TenderKind::Cash, amount: cash, .. } | TillCommand::ChangeToPoints { cash } => {
+                (*cash - view.due_in_cash > limits.change_max).then_some(Unusual::Cash(*cash))
+            }
+            TillCommand::MoveCash { kind, amount: cash, .. } => {
+                amount(if kind.goes_out() { "ask-cash-out" } else { "ask-cash-in" }, *cash, limits.cash_movement_max)
+            }
+            TillCommand::OpenShift { float, .. } => amount("ask-float", *float, limits.cash_movement_max),
+            TillCommand::ChangePrice { price, .. } | TillCommand::Answer(Answer::Price(price)) => {
+                amount("ask-price", *price, limits.price_max)
+            }
+            TillCommand::Answer(Answer::Quantity(weight)) => self.unusual(*weight, Unit::Kilogram),
+            TillCommand::BuyBack { quantity: Some(pieces), .. } => self.unusual(*pieces, Unit::Piece),
+            TillCommand::ChangeQuantity { line, quantity } => {
+                view.lines.iter().find(|of| of.line == *line).and_then(|line| self.unusual(*quantity, line.unit))
+            }
+            TillCommand::Scan { data, quantity: Some(quantity) }
+                if *quantity > limits.weight_max.min(limits.quantity_max) =>
+            {
+                return self.look_up(data.clone(), Doubt::Unit(command));
+            }
+            _ => None,
+        };
+        self.ask_or_send(unusual, command)
+    }
+
+    /// `items` are those that the command's code means.
+    pub(super) fn check_quantity(&mut self, command: TillCommand, items: &[Item]) -> Option<Action> {
+        let TillCommand::Scan { quantity: Some(quantity), .. } = command else { return None };
+        let unusual = match items {
+            [] => self.unusual(quantity, Unit::Piece),
+            items => items.iter().find_map(|item| self.unusual(quantity, item.unit)),
+        };
+        self.confirmed = unusual.is_none();
+        self.ask_or_send(unusual, command)
+    }
+
+    fn unusual(&self, quantity: Quantity, unit: Unit) -> Option<Unusual> {
+        let max = if unit.is_piece() { self.limits.quantity_max } else { self.limits.weight_max };
+        (quantity > max).then_some(Unusual::Quantity(quantity, unit))
+    }
+
+    fn ask_or_send(&mut self, unusual: Option<Unusual>, command: TillCommand) -> Option<Action> {
+        let Some(number) = unusual else { return Some(Action::Send(command)) };
+        let behind = Box::new(take(&mut self.page));
+        self.page = Page::Ask(Question::Number { number, command: Box::new(command), behind });
+        Some(Action::Bell)
+    }
+
+    /// After a "no", the cursor is in the number's field, which is empty.
+    pub(super) fn type_number_again(&mut self) {
+        self.chosen_item = None;
+        let form = match (&mut self.asking, &mut self.page) {
+            (Some(asking), _) => asking.form.as_mut(),
+            (None, Page::Form(form)) => Some(form),
+            (None, _) => Some(&mut self.sign_on).filter(|form| form.at > 0),
+        };
+        if let Some(form) = form {
+            form.again_from(FieldKind::Amount);
+            form.again_from(FieldKind::Quantity);
+        }
+    }
+}

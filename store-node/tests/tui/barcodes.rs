@@ -1,0 +1,154 @@
+//! No digit of a barcode becomes money, however slowly or unevenly its keys arrive.
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+use devices::scanner::WedgeSettings;
+use domain::barcode::expected_check_digit;
+use domain::tender::TenderKind;
+use messages::v1::till::{Ask, TillCommand, TillReply};
+use messages::v1::view::{TillMode, TillView};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use store_node::tui::keys::parse;
+use store_node::tui::screen::Input;
+use store_node::tui::wedge::Wedge;
+
+use super::fixture::{Fingers, SHORT_BARCODE, command, empty, found, money, quantity, sale, shop, two_items};
+
+fn gtin(random: &mut StdRng, begins: &str, digits: usize) -> String {
+    let rest: String = (begins.len() + 1..digits).map(|_| random.random_range('0'..='9')).collect();
+    format!("{begins}{rest}{}", expected_check_digit(&format!("{begins}{rest}0")).unwrap())
+}
+
+/// In key notation.
+fn any_code(random: &mut StdRng) -> String {
+    match random.random_range(0..8) {
+        0 => SHORT_BARCODE.to_owned(),
+        1 => format!("01{}215+y-*z/%9<Ctrl+5>93+500", gtin(random, "0", 14)),
+        // A card, or a misread code.
+        2 => (0..random.random_range(10..20)).map(|_| random.random_range('0'..='9')).collect(),
+        kind => gtin(random, "", [8, 8, 12, 13, 14][kind - 3]),
+    }
+}
+
+/// What the wedge makes of keys that stall now and then, for up to three seconds.
+fn uneven(random: &mut StdRng, keys: &str) -> VecDeque<Input> {
+    let mut at = Instant::now();
+    let (mut wedge, mut inputs) = (Wedge::new(WedgeSettings::default(), at), VecDeque::new());
+    let stalls = [1, 3, 10][random.random_range(0..3)];
+    for key in parse(keys).unwrap() {
+        at += Duration::from_millis(if random.random_ratio(stalls, 10) { random.random_range(36..3_000) } else { 2 });
+        wedge.press(key, at, &mut inputs);
+    }
+    wedge.settle(at + Duration::from_secs(1), &mut inputs);
+    inputs
+}
+
+async fn sent(fingers: &mut Fingers, inputs: VecDeque<Input>) -> Vec<TillCommand> {
+    let reply = TillReply { line: Some(5), found: Some(Box::new(found())), ..TillReply::default() };
+    let view = fingers.view.clone();
+    let send = |_| std::future::ready((Ok(reply.clone()), view.clone()));
+    fingers.keyboard.take(view.clone(), inputs, send).await.into_iter().filter_map(command).collect()
+}
+
+fn keys(text: &str) -> VecDeque<Input> {
+    parse(text).unwrap().into_iter().map(Input::Key).collect()
+}
+
+fn scan(data: &str) -> TillCommand {
+    TillCommand::Scan { data: data.into(), quantity: None }
+}
+
+/// Wherever a number is typed or a question is answered: the view, and the keys that lead there.
+fn places() -> Vec<(TillView, &'static str)> {
+    let asked = |ask| (TillView { asks: Some(ask), ..sale() }, "");
+    let mut places = vec![
+        (TillView { mode: TillMode::Paying, ..sale() }, ""),
+        (TillView { mode: TillMode::WaitingForFiscal, ..sale() }, ""),
+        (TillView { mode: TillMode::ShiftClosed, shift: None, ..empty() }, "7<Enter>1234<Enter>"),
+        asked(Ask::Quantity { name: "Сыр".into() }),
+        asked(Ask::Price { name: "Букет".into(), from: money("1"), to: money("99999999") }),
+        asked(Ask::Age { years: 18, name: "Пиво".into() }),
+        asked(two_items()),
+    ];
+    let paths = "<Esc> + +500 +5, +90000<Enter> - <F5> <F5>2 <F5>4 <F5>7 <F10> <F9> <F9>1 <F9>11 <F9>22 <F9>4 <F9>9 \
+                 <F9>5<Down> <F9>4100<Enter> <F8>11<Enter> <F8>11<Enter>*+";
+    places.extend(paths.split(' ').map(|keys| (sale(), keys)));
+    places
+}
+
+#[tokio::test]
+async fn no_digit_of_a_barcode_becomes_money_or_answers_a_question() {
+    for seed in 0..300 {
+        let mut random = StdRng::seed_from_u64(seed);
+        for (view, path) in places() {
+            let mut fingers = Fingers::on(view);
+            sent(&mut fingers, keys(path)).await;
+            let code = any_code(&mut random);
+            let end = ["<Enter>", "<Enter><Enter>", "<Enter><Ctrl+J>", "<Tab>"][random.random_range(0..4)];
+            let inputs = uneven(&mut random, &format!("{code}{end}"));
+            let mut commands = sent(&mut fingers, inputs).await;
+            if path == "+" || path == "<F9>11" {
+                // Nothing of it stays behind in the field either.
+                commands.extend(sent(&mut fingers, keys("<Left><Enter><Enter>")).await);
+            }
+            for command in commands {
+                use TillCommand::{ListReceipts, Lock, PickReturn, ReportX, Scan, SignOff, Train};
+                let harmless = match command {
+                    Scan { quantity: None, .. } | PickReturn { .. } => true,
+                    // A menu acts on the first digit, before anything can be known about the rest.
+                    ListReceipts | ReportX | Lock { .. } | SignOff | Train { .. } => path == "<F9>",
+                    _ => false,
+                };
+                assert!(harmless, "seed {seed}: {code}{end} after {path:?} sent {command:?}");
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_slow_barcode_is_sold_once_and_whole() {
+    for seed in 0..500 {
+        let mut random = StdRng::seed_from_u64(seed);
+        for (path, digits, pieces) in [("", 13, None), ("+", 8, None), ("+500", 13, None), ("3*", 13, Some("3"))] {
+            let (mut fingers, data) = (Fingers::on(sale()), gtin(&mut random, "46", digits));
+            fingers.press(path).await;
+            let commands = sent(&mut fingers, uneven(&mut random, &format!("{data}<Enter>"))).await;
+            assert_eq!(commands, [TillCommand::Scan { data, quantity: pieces.map(quantity) }], "seed {seed}, {path}");
+            assert_eq!(fingers.press("12<Enter>").await, [scan("12")], "seed {seed}: the line is empty");
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_end_of_a_barcode_that_began_while_the_till_was_busy_is_no_amount() {
+    for (head, expected) in [("460000", vec![scan("46000019")]), ("7777", vec![])] {
+        let mut fingers = Fingers::on(sale());
+        fingers.press("+").await;
+        sent(&mut fingers, parse(head).unwrap().into_iter().map(Input::Early).collect()).await;
+        assert_eq!(fingers.press("19<Enter>").await, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_quick_key_that_a_barcode_pressed_is_voided() {
+    let mut fingers = Fingers::on(sale());
+    fingers.keyboard.screen_mut().set_shop(shop());
+    let void = TillCommand::VoidLine { line: 5, quantity: None };
+    assert_eq!(sent(&mut fingers, keys("<Ins>2000000000015<Enter>")).await, [scan("000102"), void]);
+    let both = [scan("000102"), scan("4600000000015")];
+    assert_eq!(sent(&mut fingers, keys("<Ins>24600000000015<Enter>")).await, both, "a finger pressed it");
+}
+
+#[tokio::test]
+async fn a_barcode_without_its_enter_is_no_tender_and_a_long_amount_has_decimals() {
+    for tender in ["<+>", "<F2>", "<F12>", "<F11>"] {
+        let commands = Fingers::on(sale()).press(&format!("+46000019{tender}*")).await;
+        assert!(commands.iter().all(|command| *command == scan("46000019")), "{tender}: {commands:?}");
+    }
+    assert_eq!(Fingers::on(sale()).refused("+46000010<Enter>").await, ["code_not_number"]);
+    assert_eq!(Fingers::on(sale()).refused("+001234<Enter>").await, ["code_not_number"]);
+    let cash = TillCommand::Pay { tender: TenderKind::Cash, amount: money("46000019"), number: None };
+    assert_eq!(Fingers::on(sale()).press("+46000019.00<Enter>*").await, [cash]);
+}

@@ -1,0 +1,161 @@
+//! What the screen does about a cashier's slips: unusual numbers, double presses, and ways back.
+
+use domain::ids::{ItemCode, OperatorNumber};
+use domain::quantity::Unit;
+use domain::refusal::Refusal;
+use domain::rights::{Asked, Right};
+use domain::tender::TenderKind;
+use messages::v1::till::{Answer, Ask, TillCommand, TillReply};
+use messages::v1::view::{ApprovalShown, TillMode, TillView};
+use store_node::tui::keys::Keyboard;
+use store_node::tui::{Language, ScreenOptions};
+
+use super::fixture::{
+    Fingers, asks, command, done, empty, money, quantity, refused, refused_by, sale, shop, two_items,
+};
+use super::frames::{check, text};
+use super::scripted::{Till, run};
+use super::terminals::locked;
+
+fn asked(ask: Ask) -> TillView {
+    TillView { asks: Some(ask), ..sale() }
+}
+
+#[tokio::test]
+async fn a_number_over_its_limit_is_asked_about_and_one_at_the_limit_is_not() {
+    let mut cheese = sale();
+    cheese.lines[3].unit = Unit::Kilogram;
+    let no_shift = TillView { mode: TillMode::ShiftClosed, shift: None, ..empty() };
+    let price = asked(Ask::Price { name: "Букет".into(), from: money("1"), to: money("900000") });
+    for (view, keys, most, over, words) in [
+        (sale(), "+#<Enter>", "5581.08", "5581.09", "give 5 thousand 581.09?"),
+        (sale(), "+#<F11>", "5581", "50000", "give 50 thousand?"),
+        (asked(Ask::Quantity { name: "Сыр".into() }), "#<Enter>", "30", "350", "350 kilograms?"),
+        (sale(), "#*CHEESE<Enter>", "30", "31", "31 kilograms?"),
+        (cheese, "#*<Enter>", "30", "350", "key 0.35."),
+        (sale(), "#*4600000000015<Enter>", "100", "101", "101 pieces?"),
+        (sale(), "#*<Enter>", "100", "1001", "1 thousand 1 pieces?"),
+        (sale(), "<F8>4#*77<Enter>", "100", "101", "101 pieces?"),
+        (empty(), "<F9>11#<Enter><Enter>", "100000", "2100000", "put 2 million 100 thousand into"),
+        (empty(), "<F9>21#<Enter><Enter>", "100000", "100000.01", "take 100 thousand 0.01 out"),
+        (no_shift, "7<Enter>1234<Enter>#<Enter>", "100000", "500000", "500 thousand in the drawer?"),
+        (sale(), "<F5>4#<Enter><Enter>", "50000", "89900", "price really 89 thousand 900?"),
+        (price, "#<Enter>", "50000", "50001", "price really 50 thousand 1?"),
+    ] {
+        let script = async |number| {
+            let mut script = Fingers { keyboard: Keyboard::default(), ..Fingers::on(view.clone()) };
+            let commands = script.press(&keys.replace('#', number)).await;
+            assert_eq!(commands.len(), 1, "a script is not asked: {keys}");
+            commands
+        };
+        assert_eq!(Fingers::on(view.clone()).press(&keys.replace('#', most)).await, script(most).await, "{keys}");
+        let mut fingers = Fingers::on(view.clone());
+        assert_eq!(fingers.press(&(keys.replace('#', over) + "<Enter>++")).await, [], "{keys}");
+        let frame = text(&fingers, Language::En);
+        assert!(frame.contains(words), "{frame}");
+        assert_eq!(fingers.press("*").await, script(over).await, "{keys}");
+    }
+}
+
+#[tokio::test]
+async fn after_a_no_only_the_number_is_typed_again() {
+    let mut fingers = Fingers::on(asked(Ask::Quantity { name: "Сыр".into() }));
+    let weight = TillCommand::Answer(Answer::Quantity(quantity("0.35")));
+    assert_eq!(fingers.press("350<Enter><Esc>0.35<Enter>").await, [weight]);
+    let mut fingers = Fingers::on(sale());
+    fingers.press("+2100000<Enter>").await;
+    check("ask_number", &fingers);
+    let cash = TillCommand::Pay { tender: TenderKind::Cash, amount: money("2100"), number: None };
+    assert_eq!(fingers.press("<Esc>2100<Enter>").await, [cash]);
+}
+
+#[tokio::test]
+async fn a_shift_is_counted_then_compared_then_closed() {
+    let count = |sum| TillCommand::Count { counted: money(sum).into() };
+    let close = |sum| TillCommand::CloseShift { counted: Some(money(sum).into()) };
+    let mut fingers = Fingers::on(empty());
+    let short = TillReply { over_short: Some(money("-7061.30")), ..TillReply::default() };
+    let outcomes = fingers.press_with("<F9>4780<Enter><Enter>+", Ok(short)).await;
+    assert_eq!(outcomes.into_iter().filter_map(command).collect::<Vec<_>>(), [count("780")]);
+    check("ask_close", &fingers);
+    assert_eq!(fingers.press("r7841.30<Enter>z").await, [count("7841.30"), close("7841.30")]);
+    assert_eq!(Fingers::on(empty()).press("<F9>5780<Enter>zr781<Enter>").await, [count("780"), count("781")]);
+    let mut script = Fingers { keyboard: Keyboard::default(), ..Fingers::on(empty()) };
+    assert_eq!(script.press("<F9>4780<Enter>").await, [close("780")]);
+}
+
+#[tokio::test]
+async fn a_new_line_ends_the_selection() {
+    for keys in ["12<Enter>", "<F6>", "12/", ""] {
+        let mut fingers = Fingers::on(sale());
+        fingers.press(&format!("<Home>{keys}")).await;
+        if keys.is_empty() {
+            fingers.scan_with("4600000000015", done()).await;
+        }
+        assert_eq!(fingers.press("-<Enter>").await, [TillCommand::VoidLine { line: 4, quantity: None }], "{keys}");
+    }
+}
+
+#[test]
+fn a_key_that_repeats_quickly_confirms_nothing() {
+    run(async {
+        let mut till = Till::open_with(ScreenOptions::default(), sale()).await;
+        till.fingers("--<Esc>++++++12").await;
+        till.sees("▸ 12").await;
+        assert_eq!(*till.commands.borrow(), []);
+        till.node.shutdown().await;
+    });
+}
+
+#[tokio::test]
+async fn the_newest_refusal_is_shown_and_a_long_one_is_whole() {
+    let mut fingers = Fingers::on(sale());
+    for n in 10..40 {
+        fingers.scan_with(&format!("code{n}"), refused("not_for_sale", "")).await;
+    }
+    let long = "the printer of the fiscal device reports that its cutter is jammed: open the cover and turn the wheel";
+    fingers.press_with("<Ctrl+P>", refused_by(Refusal::Printer(long.into()))).await;
+    let frame = text(&fingers, Language::En);
+    assert!(long.split(' ').all(|word| frame.contains(word)) && frame.contains("TOTAL"), "{frame}");
+    fingers.press("<Esc>").await;
+    assert!(text(&fingers, Language::En).contains("code39:"));
+}
+
+#[tokio::test]
+async fn a_supervisor_sees_what_is_approved_and_a_refused_approval_is_left_with_two_keys() {
+    let approval = ApprovalShown {
+        asked: Asked::Discount { hundredths: 5_000 },
+        limit: Some(Asked::Discount { hundredths: 500 }),
+        item: Some("Сыр «Российский»".into()),
+        amount: Some(money("177.89")),
+    };
+    let view = TillView { approval: Some(Box::new(approval)), ..asked(Ask::Approval { right: "discount".into() }) };
+    let mut fingers = Fingers::on(view);
+    let no = refused_by(Refusal::MissingRight { name: "Pavel".into(), right: Right::Discount });
+    fingers.press_with("2<Enter>2222<Enter>old<Enter>", no).await;
+    check("asks_approval", &fingers);
+    assert_eq!(fingers.press("<Esc><Esc>").await, [TillCommand::Decline]);
+}
+
+#[tokio::test]
+async fn a_pin_typed_at_a_locked_till_is_hidden_and_unlocks_it() {
+    let sign_on = |number: &str| TillCommand::SignOn { operator: OperatorNumber(number.into()), pin: "4321".into() };
+    let mut fingers = Fingers::on(locked(false));
+    fingers.press("<Esc><Esc>4321").await;
+    assert!(!text(&fingers, Language::En).contains("4321"));
+    assert_eq!(fingers.press("<Enter>").await, [sign_on("7")]);
+    assert_eq!(Fingers::on(locked(false)).press("<Up>9<Enter>4321<Enter>").await, [sign_on("9")]);
+}
+
+#[tokio::test]
+async fn a_code_of_two_items_is_asked_about_unless_the_item_was_picked() {
+    let item = |code: &str| TillCommand::Answer(Answer::Item(ItemCode(code.into())));
+    let mut fingers = Fingers::on(asked(two_items()));
+    assert_eq!(fingers.press("<Enter>22<Enter><Esc>2").await, []);
+    assert!(text(&fingers, Language::En).contains("1.195"));
+    assert_eq!(fingers.press("<Enter>").await, [item("SCREW")]);
+    let mut fingers = Fingers::on(sale());
+    fingers.keyboard.screen_mut().set_shop(shop());
+    let outcomes = fingers.press_with("<Ins>1", asks(two_items())).await;
+    assert_eq!(outcomes.into_iter().filter_map(command).collect::<Vec<_>>(), [item("000101")]);
+}
