@@ -72,7 +72,37 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
             open += &format!("{} {}\n", route.method, route.path);
         }
     }
-    expect![[r#""#]].assert_eq(&open);
+    expect![[r#"
+        GET /
+        GET /live/overview
+        GET /sales
+        GET /sales/export
+        GET /reports
+        GET /reports/{name}
+        GET /reports/{name}/export
+        GET /api/v1/reports/{name}
+        GET /stores
+        GET /live/stores
+        GET /incidents
+        GET /catalogue/export
+        GET /catalogue
+        GET /catalogue/items/{code:.+}
+        GET /tills/people
+        GET /tills/people/person
+        POST /tills/people/person
+        GET /tills/settings
+        GET /tills/settings/{section}
+        GET /api/v1/items
+        GET /api/v1/items/{code:.+}
+        GET /api/v1/operators
+        GET /api/v1/operators/{number}
+        PUT /api/v1/operators/{number}
+        DELETE /api/v1/operators/{number}
+        GET /api/v1/till-settings
+        GET /api/v1/till-settings/{section}
+        GET /api/v1/till-settings/{section}/{store}
+    "#]]
+    .assert_eq(&open);
     let (_, page) = answer(office.browser.get(office.node.pages_url() + "/catalogue").bearer_auth(NORTH_TOKEN)).await;
     let links = ["/sales", "/accounts", "/ops", "/catalogue/edit"].map(|path| page.contains(&format!("\"{path}\"")));
     assert_eq!(links, [true, false, false, false]);
