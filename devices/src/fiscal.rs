@@ -199,6 +199,11 @@ pub trait FiscalDevice: Send {
     /// Print plain text that is not part of a fiscal document.
     fn print_text<'a>(&'a mut self, lines: &'a [String]) -> BoxFuture<'a, Result<(), FiscalError>>;
 
+    /// The VAT rates that a line may have; `None`: any. The device is not asked, so this works while it is offline.
+    fn vat_rates(&self) -> Option<Vec<VatRate>> {
+        None
+    }
+
     /// The last document was made, but the paper ran out while it was being printed. The rest is printed before the
     /// next document.
     fn is_unprinted(&self) -> bool {

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use domain::ids::{ItemCode, StoreId, TillId};
-use domain::money::Money;
+use domain::money::{Money, Price};
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use runtime::clock::Clock;
@@ -92,7 +92,7 @@ async fn sold(chain: &Chain, store: &StoreId, till: TillId) -> Vec<&'static str>
     sold
 }
 
-async fn prices(chain: &Chain, store: &StoreId, till: TillId) -> Vec<Money> {
+async fn prices(chain: &Chain, store: &StoreId, till: TillId) -> Vec<Price> {
     let catalogue = &chain.till(store, till).expect("a till").catalogue;
     let mut prices = Vec::with_capacity(GOODS / 50);
     for number in (0..GOODS).step_by(50) {

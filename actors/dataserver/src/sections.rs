@@ -5,12 +5,12 @@
 mod checks;
 mod scales;
 
-use domain::mistake;
 use domain::validation::Mistake;
+use domain::{mistake, require};
 use messages::codec::{from_body, to_body};
 use messages::v1::scales::Scales;
 use messages::v1::settings::{
-    Bindings, CashRules, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, Section, TaxRules,
+    Bindings, CashRules, EntryLimits, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, Section, TaxRules,
 };
 use serde_json::Value;
 
@@ -27,9 +27,10 @@ pub struct SectionKind {
 }
 
 /// In the order in which pages list them.
-pub const SECTIONS: [SectionKind; 9] = [
+pub const SECTIONS: [SectionKind; 10] = [
     kind::<Roles>(),
     kind::<CashRules>(),
+    kind::<EntryLimits>(),
     kind::<SaleRules>(),
     kind::<TaxRules>(),
     kind::<QuickKeys>(),
@@ -67,12 +68,22 @@ const fn kind<S: Section + Check>() -> SectionKind {
 
 fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, Mistake> {
     let unreadable = |error: serde_json::Error| mistake!("", "bad-json", why = error);
-    let given: Value = serde_json::from_str(json).map_err(unreadable)?;
-    // Parse the text again, not the value, so that errors have a line and column.
-    let section: S = serde_json::from_str(json).map_err(unreadable)?;
-    if let Some(field) = unknown_field(&given, &written(&section)) {
+    // Windows editors begin a file with a byte order mark.
+    let json = json.trim_start_matches('\u{feff}');
+    // Serde would read a list as the fields in their order.
+    require!(!json.trim_start().starts_with('['), "", "bad-not-object");
+    let mut reader = serde_json::Deserializer::from_str(json);
+    let mut unknown = None;
+    let read = serde_ignored::deserialize(&mut reader, |path| {
+        // The path has a "?" for each optional value on the way.
+        unknown.get_or_insert_with(|| path.to_string().replace(".?", ""));
+    });
+    // This comes first: a misspelt field may be why a required one is missing.
+    if let Some(field) = unknown {
         return Err(mistake!("", "bad-field", given = field));
     }
+    let section: S = read.map_err(unreadable)?;
+    reader.end().map_err(unreadable)?;
     section.check()?;
     Ok(to_body(&section))
 }
@@ -83,18 +94,4 @@ fn json<S: Section>(body: &[u8]) -> Result<Value, String> {
 
 fn written<S: Section>(section: &S) -> Value {
     serde_json::to_value(section).unwrap_or_default()
-}
-
-/// The first field of `given` that deserialising dropped.
-fn unknown_field(given: &Value, kept: &Value) -> Option<String> {
-    match (given, kept) {
-        (Value::Object(given), Value::Object(kept)) => given.iter().find_map(|(name, inside)| match kept.get(name) {
-            None => Some(name.clone()),
-            Some(kept) => unknown_field(inside, kept).map(|field| format!("{name}.{field}")),
-        }),
-        (Value::Array(given), Value::Array(kept)) => {
-            given.iter().zip(kept).find_map(|(given, kept)| unknown_field(given, kept))
-        }
-        _ => None,
-    }
 }

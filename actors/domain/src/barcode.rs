@@ -2,14 +2,17 @@
 //!
 //! Invariants:
 //! - A number that fails its check digit is never taken for a trade number; the answer says which digit was expected.
-//! - One trade item has one [`identity`], however it was printed: UPC-E, UPC-A, EAN-13 and GTIN-14 differ by leading
-//!   zeros.
+//! - A trade item is found however its number was printed or saved: as UPC-E, UPC-A, EAN-13 or GTIN-14, or with leading
+//!   zeros lost in a spreadsheet. The [`spellings`] of any of these forms include the [`identity`] of every other.
 
 pub mod elements;
 pub mod in_store;
 pub mod mark;
 
 use elements::Elements;
+
+/// Fewest digits that count as a trade item number that lost its leading zeros. Shorter numbers are a shop's own.
+const GTIN_DIGITS_MIN: usize = 7;
 
 /// What kind of code the text is, judging by its format alone.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,8 +96,59 @@ pub fn is_gtin_length(length: usize) -> bool {
     matches!(length, 8 | 12 | 13 | 14)
 }
 
-/// The form in which a barcode is stored and looked up: a trade item number without padding zeros (13 digits, 14 for a
-/// pack, 8 for EAN-8), anything else unchanged.
+/// One text for all forms of a barcode, to detect that two items share it: the 14 digits of a trade item number,
+/// anything else unchanged.
+pub fn key(text: &str) -> String {
+    gtins(text).next().unwrap_or_else(|| text.to_owned())
+}
+
+/// Every form in which a catalogue may hold the barcode `text`, itself included; fewer than 32.
+pub fn spellings(text: &str) -> Vec<String> {
+    let mut all = vec![text.to_owned()];
+    for gtin in gtins(text) {
+        for form in upc_es_of(&gtin).iter().chain([&gtin]) {
+            let zeros = form.len() - form.trim_start_matches('0').len().max(GTIN_DIGITS_MIN);
+            all.extend((0..=zeros).map(|lost| form[lost..].to_owned()));
+        }
+    }
+    all.sort_unstable();
+    all.dedup();
+    all
+}
+
+/// The trade item numbers that `text` may be, in 14 digits. Eight digits often pass the check both as UPC-E and as
+/// EAN-8.
+fn gtins(text: &str) -> impl Iterator<Item = String> {
+    let fits = (GTIN_DIGITS_MIN..=14).contains(&text.len()) && is_digits(text);
+    let expanded = if fits && text.len() <= 8 { upc_a_of_upc_e(&format!("{text:0>8}")) } else { None };
+    let plain = (fits && has_check_digit(text)).then(|| format!("{text:0>14}"));
+    expanded.map(|upc_a| format!("00{upc_a}")).into_iter().chain(plain)
+}
+
+/// The UPC-A of a UPC-E that a scanner sent without its check digit, and perhaps without its first digit. Any six
+/// digits give one, so this is for input that means nothing else.
+pub fn upc_a_of_bare_upc_e(text: &str) -> Option<String> {
+    if !matches!(text.len(), 6 | 7) || !is_digits(text) {
+        return None;
+    }
+    ('0'..='9').find_map(|check| upc_a_of_upc_e(&format!("{text:0>7}{check}")))
+}
+
+/// The UPC-E codes that expand to these 14 digits.
+fn upc_es_of(gtin: &str) -> Vec<String> {
+    let Some(upc_a) = gtin.strip_prefix("00") else { return Vec::new() };
+    let candidates = [
+        [&upc_a[..3], &upc_a[8..11], &upc_a[3..4]],
+        [&upc_a[..4], &upc_a[9..11], "3"],
+        [&upc_a[..5], &upc_a[10..11], "4"],
+        [&upc_a[..6], &upc_a[10..11], ""],
+    ];
+    let checked = candidates.into_iter().map(|parts| parts.concat() + &upc_a[11..]);
+    checked.filter(|upc_e| upc_a_of_upc_e(upc_e).as_deref() == Some(upc_a)).collect()
+}
+
+/// The form in which tills index a barcode: a trade item number without padding zeros (13 digits, 14 for a pack, 8 for
+/// EAN-8), anything else unchanged. Stored indexes depend on it; to compare barcodes, use [`key`].
 pub fn identity(text: &str) -> String {
     gtin_identity(text).unwrap_or_else(|| text.to_owned())
 }

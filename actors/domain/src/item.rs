@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::barcode::{expected_check_digit, has_check_digit};
 use crate::hours::Hours;
 use crate::ids::ItemCode;
-use crate::money::Money;
+use crate::money::{Money, Price};
 use crate::quantity::{Quantity, Unit};
 use crate::require;
 use crate::validation::{Mistake, check_amount, check_count, check_text, is_plain};
@@ -40,7 +40,7 @@ const INGREDIENTS_CHARS_MAX: usize = 1_000;
 pub struct Item {
     pub code: ItemCode,
     pub name: String,
-    pub price: Money,
+    pub price: Price,
     pub vat: VatRate,
     #[serde(default)]
     pub unit: Unit,
@@ -78,6 +78,12 @@ pub struct Item {
     /// Selling it loads a gift card or the customer's prepaid account; the till asks for the number.
     #[serde(default)]
     pub gift_card: bool,
+    /// Any cashier may take it back without a receipt, at its catalogue price: empty bottles, crates.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub buy_back: bool,
+    /// The price may have a third decimal. Without this, "1.299" is more likely a mistake for 1299.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub three_decimals: bool,
     /// Recent lower prices, newest first: a return without a receipt refunds the lowest.
     #[serde(default)]
     pub past_prices: Vec<PastPrice>,
@@ -89,7 +95,7 @@ impl Item {
         Item {
             code,
             name,
-            price,
+            price: price.into(),
             vat,
             unit: Unit::Piece,
             barcodes: Vec::new(),
@@ -105,6 +111,8 @@ impl Item {
             shelf_life_days: None,
             ingredients: None,
             gift_card: false,
+            buy_back: false,
+            three_decimals: false,
             past_prices: Vec::new(),
         }
     }
@@ -113,7 +121,7 @@ impl Item {
 /// A price that held until `until`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PastPrice {
-    pub price: Money,
+    pub price: Price,
     pub until: DateTime<FixedOffset>,
 }
 
@@ -135,6 +143,7 @@ pub struct Field {
 pub enum Kind {
     Text,
     Texts,
+    /// A [`Price`]: up to three decimals.
     Amount,
     /// A range, entered in two columns with these names. Both or neither must be given.
     Amounts([&'static str; 2]),
@@ -168,6 +177,8 @@ pub const FIELDS: &[Field] = &[
     optional("shelf_life_days", Kind::Whole(u16::MAX as u32)),
     optional("ingredients", Kind::Text),
     optional("gift_card", Kind::Flag),
+    optional("buy_back", Kind::Flag),
+    optional("three_decimals", Kind::Flag),
 ];
 
 const fn needed(name: &'static str, kind: Kind) -> Field {
@@ -191,7 +202,9 @@ impl Field {
 pub fn check(item: &Item) -> Result<(), Mistake> {
     check_text("code", &item.code.0, CODE_CHARS_MAX)?;
     check_text("name", &item.name, NAME_CHARS_MAX)?;
-    check_amount("price", item.price, PRICE_MAX)?;
+    check_amount("price", item.price.rounded(), PRICE_MAX)?;
+    require!(item.three_decimals || item.price.exact().is_some(), "price", "bad-third-decimal", given = item.price);
+    require!(!item.buy_back || (item.open_price.is_none() && !item.gift_card), "buy_back", "bad-buy-back");
     check_count("barcodes", item.barcodes.len(), BARCODES_MAX)?;
     for barcode in &item.barcodes {
         check_text("barcodes", barcode, BARCODE_CHARS_MAX)?;
@@ -227,6 +240,13 @@ pub fn check(item: &Item) -> Result<(), Mistake> {
     Ok(())
 }
 
+/// A name or a search text as searches compare it: in lower case, "ё" as "е", without invisible characters, and with
+/// one plain space between words.
+pub fn search_form(text: &str) -> String {
+    let visible = text.to_lowercase().replace('ё', "е").replace(['\u{ad}', '\u{200b}', '\u{2060}', '\u{feff}'], "");
+    visible.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
 pub fn check_code(field: &str, code: &ItemCode) -> Result<(), Mistake> {
     require!(is_plain(&code.0, CODE_CHARS_MAX), field, "bad-item-code", given = code);
     Ok(())
@@ -249,7 +269,7 @@ mod tests {
 
     #[test]
     fn the_list_has_every_field_that_people_enter() {
-        let item = serde_json::to_value(milk()).expect("JSON");
+        let item = serde_json::to_value(Item { buy_back: true, three_decimals: true, ..milk() }).expect("JSON");
         let mut there: Vec<&str> = item.as_object().expect("an object").keys().map(String::as_str).collect();
         let mut listed: Vec<&str> = FIELDS.iter().map(|field| field.name).chain(["past_prices"]).collect();
         there.sort_unstable();
@@ -262,12 +282,19 @@ mod tests {
         assert_eq!(refusal(|_| ()), None);
         assert_eq!(refusal(|item| item.code.0 = " ".to_owned()), Some(mistake!("code", "bad-empty")));
         assert_eq!(
-            refusal(|item| item.price = Money::from_minor(-1)),
+            refusal(|item| item.price = Price::from_minor(-1)),
             Some(mistake!("price", "bad-range", given = "-0.01", min = 0, max = "1000000000.00"))
         );
         assert_eq!(
             refusal(|item| item.barcodes = vec!["4600000000016".to_owned()]),
             Some(mistake!("barcodes", "bad-check-digit", given = "4600000000016", expected = 5))
+        );
+        let fuel: Price = "1.799".parse().expect("a price");
+        assert_eq!(refusal(|item| item.price = fuel), Some(mistake!("price", "bad-third-decimal", given = "1.799")));
+        assert_eq!(refusal(|item| (item.price, item.three_decimals) = (fuel, true)), None);
+        assert_eq!(
+            refusal(|item| (item.buy_back, item.open_price) = (true, Some([Money::ZERO, PRICE_MAX]))),
+            Some(mistake!("buy_back", "bad-buy-back"))
         );
         assert_eq!(refusal(|item| item.plu = Some(0)), Some(mistake!("plu", "bad-plu")));
         assert_eq!(

@@ -8,6 +8,10 @@ use rust_decimal::prelude::ToPrimitive;
 
 use crate::fixed_point::fixed_point;
 
+mod price;
+
+pub use price::{NotPrice, Price};
+
 /// An amount in minor units. Written and read in major units with two decimals ("232.30").
 ///
 /// Arithmetic panics on overflow: an amount past 92 quadrillion is a defect, and a wrong total is worse than a stop.

@@ -3,9 +3,9 @@
 //! It has its own SQLite file, so that loading a million rows never blocks the writing of receipts. Reads see the last
 //! committed version and never wait for a load. Nothing in it originates at the till: a lost file is downloaded again.
 //!
-//! An input is looked up in this order, and the first match wins: barcode, item code, PLU, in-store label. A number
-//! with a wrong check digit is refused only if nothing matches it exactly, because catalogues contain misprinted codes
-//! that scanners do read.
+//! An input is looked up as an item code, a barcode in any of its forms, a PLU and an in-store label. If these lead to
+//! different items, all are returned: the catalogue never guesses. A number with a wrong check digit is refused only if
+//! nothing matches it, because catalogues contain misprinted codes that scanners do read.
 
 mod items;
 mod mending;
@@ -19,9 +19,11 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use domain::barcode::elements::Elements;
 use domain::barcode::in_store::{InStoreRules, Label, LabelKind};
-use domain::barcode::{Reading, Scanned, expected_check_digit, has_check_digit, identity};
+use domain::barcode::{
+    Reading, Scanned, expected_check_digit, has_check_digit, is_gtin_length, spellings, upc_a_of_bare_upc_e,
+};
 use domain::ids::{ItemCode, StoreId};
-use domain::money::Money;
+use domain::money::{Money, Price};
 use domain::quantity::Quantity;
 use domain::rounding;
 use messages::v1::catalogue::{ITEMS, Item, Unit};
@@ -33,6 +35,8 @@ use settings::Settings;
 
 pub use sink::CatalogueSink;
 
+/// Most items offered for one code: each has a digit key. Others are found by their name or their own code.
+const CHOICES_MAX: usize = 9;
 /// A label counts as at least a gram, even if its sum buys less.
 const QUANTITY_MIN: Quantity = Quantity::from_thousandths(1);
 /// A power cut may lose the last commit, which the link delivers again, but must not corrupt the file. With a 64 MiB
@@ -60,13 +64,15 @@ pub enum Found {
         amount: Money,
         quantity: Quantity,
         /// The unit price at which the label was printed; `None` if no known price matches.
-        price: Option<Money>,
+        price: Option<Price>,
     },
     /// A label with a number of pieces.
     Pieces {
         item: Item,
         quantity: Quantity,
     },
+    /// Two to nine different items, each as one of the variants above.
+    Several(Vec<Found>),
     /// Misread or mistyped: the last digit should have been `expected`.
     BadCheckDigit {
         expected: char,
@@ -77,6 +83,32 @@ pub enum Found {
         kind: LabelKind,
         value: String,
     },
+}
+
+impl Found {
+    /// The item, if the input means exactly one.
+    pub fn item(&self) -> Option<&Item> {
+        match self {
+            Found::Item(item)
+            | Found::Weighed { item, .. }
+            | Found::Priced { item, .. }
+            | Found::Pieces { item, .. } => Some(item),
+            Found::Several(_) | Found::BadCheckDigit { .. } | Found::Unknown | Found::NotForSale { .. } => None,
+        }
+    }
+
+    /// What the input says about the item with this code, if that is among the items it may mean.
+    pub fn of_item(&self, code: &ItemCode) -> Option<&Found> {
+        match self {
+            Found::Several(all) => all.iter().find_map(|found| found.of_item(code)),
+            one => one.item().is_some_and(|item| item.code == *code).then_some(one),
+        }
+    }
+
+    fn any_of(all: impl IntoIterator<Item = Found>) -> Option<Found> {
+        let mut all: Vec<Found> = all.into_iter().take(CHOICES_MAX).collect();
+        if all.len() > 1 { Some(Found::Several(all)) } else { all.pop() }
+    }
 }
 
 /// Cheap to clone; all clones and the [`CatalogueSink`] made from them are one catalogue.
@@ -136,34 +168,42 @@ impl Catalogue {
         {
             return self.find_elements(elements, gtin).await;
         }
-        let barcode = if let Reading::Gtin(identity) = &reading { identity } else { &text };
-        if let Some(item) = self.known(&text, barcode).await? {
-            return Ok(Found::Item(item));
-        }
-        match (self.rules().read(&text), reading) {
-            (Some(Ok(label)), _) => self.find_label(label).await,
-            (Some(Err(wrong)), _) => Ok(Found::BadCheckDigit { expected: wrong.expected }),
-            (None, Reading::BadCheckDigit { expected }) => Ok(Found::BadCheckDigit { expected }),
-            (None, _) => Ok(Found::Unknown),
-        }
+        // An add-on after an EAN-13, such as a magazine's issue, is not part of the barcode.
+        let barcode = match &reading {
+            Reading::Gtin(identity) if !is_gtin_length(text.len()) => identity,
+            _ => &text,
+        };
+        let known = self.known(&text, barcode).await?;
+        let mut labels = Vec::new();
+        let otherwise = match (self.rules().read(&text), reading) {
+            (Some(Ok(Label::Number { kind, number })), _) => Found::NotForSale { kind, value: number },
+            (Some(Ok(label)), _) => {
+                let others = self.labelled(&label).await?.into_iter().filter(|item| !known.contains(item));
+                labels.extend(others.map(|item| with_label(item, &label)));
+                Found::Unknown
+            }
+            (Some(Err(wrong)), _) => Found::BadCheckDigit { expected: wrong.expected },
+            (None, Reading::BadCheckDigit { expected }) => Found::BadCheckDigit { expected },
+            (None, _) => Found::Unknown,
+        };
+        Ok(Found::any_of(known.into_iter().map(Found::Item).chain(labels)).unwrap_or(otherwise))
     }
 
     pub async fn by_code(&self, code: &ItemCode) -> Result<Option<Item>, DbErr> {
-        rows::item(self.reader(), [(rows::CODE, &code.0); rows::WAYS]).await
+        Ok(rows::items(self.reader(), &[(rows::CODE, &code.0)]).await?.pop())
     }
 
-    /// Items that match a few letters or digits: first by code prefix, then by name.
+    /// Items that match a few letters or digits: first by a whole code, then by its beginning, then by name.
     pub async fn search(&self, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
         let text = text.trim();
         if text.is_empty() {
             return Ok(Vec::new());
         }
-        let mut items = rows::items_by_code(self.reader(), text, limit).await?;
-        for item in self.by_name(text, limit).await? {
-            if items.len() < limit && items.iter().all(|known| known.code != item.code) {
-                items.push(item);
-            }
-        }
+        let mut items = self.known(text, text).await?;
+        items.extend(rows::items_by_code(self.reader(), text, limit).await?);
+        items.extend(self.by_name(text, limit).await?);
+        let mut items = rows::distinct(items);
+        items.truncate(limit);
         Ok(items)
     }
 
@@ -173,53 +213,57 @@ impl Catalogue {
         settings.section(store)
     }
 
-    /// Looks up by barcode, then by code, then by PLU.
-    async fn known(&self, text: &str, barcode: &str) -> Result<Option<Item>, DbErr> {
-        let plu = text.parse::<u32>().map_or_else(|_| text.to_owned(), |plu| plu.to_string());
-        rows::item(self.reader(), [(rows::BARCODE, barcode), (rows::CODE, text), (rows::PLU, &plu)]).await
+    /// The items with the code or PLU `text`, or with any form of `barcode`.
+    async fn known(&self, text: &str, barcode: &str) -> Result<Vec<Item>, DbErr> {
+        let forms = spellings(barcode);
+        let forms_as = |kind| forms.iter().map(move |form| (kind, form.as_str()));
+        let exact: Vec<_> =
+            [(rows::CODE, text), (rows::PLU, text)].into_iter().chain(forms_as(rows::BARCODE)).collect();
+        let items = rows::items(self.reader(), &exact).await?;
+        if !items.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
+            return Ok(items);
+        }
+        // Looser matches never compete with exact ones, or the code 0010 and the PLU 10 would be a question each time.
+        // Many shops use the barcode as the item's code.
+        let mut loose: Vec<_> = forms_as(rows::CODE).collect();
+        loose.extend([rows::BARCODE, rows::PLU].map(|kind| (kind, text.trim_start_matches('0'))));
+        let expanded = upc_a_of_bare_upc_e(text).map(|upc_a| spellings(&upc_a)).unwrap_or_default();
+        loose.extend(expanded.iter().map(|form| (rows::BARCODE, form.as_str())));
+        rows::items(self.reader(), &loose).await
     }
 
     async fn find_elements(&self, elements: &Elements, gtin: &str) -> Result<Found, DbErr> {
         if let Some(expected) = expected_check_digit(gtin).filter(|_| !has_check_digit(gtin)) {
             return Ok(Found::BadCheckDigit { expected });
         }
-        let Some(item) = rows::item(self.reader(), [(rows::BARCODE, &identity(gtin)); rows::WAYS]).await? else {
-            return Ok(Found::Unknown);
-        };
         let weight = elements.net_weight().filter(|weight| weight.is_positive());
         let count = elements.count().filter(|count| count.is_positive());
-        Ok(match (elements.price().filter(|price| price.is_positive()), weight, count) {
+        let read = |item| match (elements.price().filter(|price| price.is_positive()), weight, count) {
             (Some(amount), weight, count) => priced(item, amount, weight.or(count)),
             (None, Some(quantity), _) => Found::Weighed { item, quantity },
             (None, None, Some(quantity)) => Found::Pieces { item, quantity },
             (None, None, None) => Found::Item(item),
-        })
-    }
-
-    async fn find_label(&self, label: Label) -> Result<Found, DbErr> {
-        let number = match &label {
-            Label::Number { kind, number } => {
-                return Ok(Found::NotForSale { kind: *kind, value: number.clone() });
-            }
-            Label::Weight { item, .. } | Label::Price { item, .. } | Label::Pieces { item, .. } => item,
         };
-        let Some(item) = self.labelled(number).await? else { return Ok(Found::Unknown) };
-        Ok(match label {
-            Label::Weight { quantity, .. } if quantity.is_positive() => Found::Weighed { item, quantity },
-            Label::Pieces { quantity, .. } if quantity.is_positive() => Found::Pieces { item, quantity },
-            Label::Price { amount, .. } if amount.is_positive() => priced(item, amount, None),
-            // A label with a value of zero is for goods that are weighed or counted at the till.
-            _ => Found::Item(item),
-        })
+        Ok(Found::any_of(self.known(gtin, gtin).await?.into_iter().map(read)).unwrap_or(Found::Unknown))
     }
 
-    /// The item that a label's number refers to: by PLU, or by code with or without leading zeros.
-    async fn labelled(&self, number: &str) -> Result<Option<Item>, DbErr> {
+    /// The items that a label's number refers to. Scales print PLUs, so item codes count only if no item has that PLU.
+    async fn labelled(&self, label: &Label) -> Result<Vec<Item>, DbErr> {
+        let (Label::Weight { item: number, .. }
+        | Label::Price { item: number, .. }
+        | Label::Pieces { item: number, .. }) = label
+        else {
+            return Ok(Vec::new());
+        };
         let short = number.trim_start_matches('0');
         if short.is_empty() {
-            return Ok(None);
+            return Ok(Vec::new());
         }
-        rows::item(self.reader(), [(rows::PLU, short), (rows::CODE, number), (rows::CODE, short)]).await
+        let items = rows::items(self.reader(), &[(rows::PLU, short)]).await?;
+        if !items.is_empty() {
+            return Ok(items);
+        }
+        rows::items(self.reader(), &[(rows::CODE, number), (rows::CODE, short)]).await
     }
 
     fn rules(&self) -> Arc<InStoreRules> {
@@ -242,6 +286,16 @@ impl Shared {
         let rules = Arc::new(rows::rules(&self.database.reader).await?);
         *self.rules.write().unwrap_or_else(PoisonError::into_inner) = rules;
         Ok(())
+    }
+}
+
+fn with_label(item: Item, label: &Label) -> Found {
+    match *label {
+        Label::Weight { quantity, .. } if quantity.is_positive() => Found::Weighed { item, quantity },
+        Label::Pieces { quantity, .. } if quantity.is_positive() => Found::Pieces { item, quantity },
+        Label::Price { amount, .. } if amount.is_positive() => priced(item, amount, None),
+        // A label with a value of zero is for goods that are weighed or counted at the till.
+        _ => Found::Item(item),
     }
 }
 

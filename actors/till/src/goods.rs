@@ -1,10 +1,11 @@
 //! Builds the line for an item, after checking its sale hours, the buyer's age, the price and the marking code.
 
 use chrono::TimeDelta;
+use domain::barcode::Scanned;
 use domain::barcode::mark::UnitCode;
 use domain::ids::ItemCode;
-use domain::loyalty::gift;
-use domain::money::Money;
+use domain::loyalty::{gift, phone};
+use domain::money::Price;
 use domain::quantity::Quantity;
 use domain::receipt::account::Load;
 use domain::receipt::{Event, LineSource, LineTraits, Mark, NewLine, Receipt, ReceiptKind};
@@ -16,8 +17,9 @@ use domain::vat::VatRate;
 use messages::v1::catalogue::{Item, Unit};
 use messages::v1::document::AuditKind;
 use messages::v1::settings::{Loyalty, TaxRules};
-use messages::v1::till::{Ask, TillError, WholeLine};
+use messages::v1::till::{Ask, ItemShown, TillError, WholeLine};
 
+use crate::accounts::check_load;
 use crate::books::{Books, not_read, refused};
 use crate::catalogue::Found;
 use crate::desk::Record;
@@ -69,10 +71,29 @@ pub(crate) fn meant(
             line.price = price.unwrap_or(line.price);
             Ok((item, NewLine { amount: Some(amount), source: LineSource::Label, ..line }))
         }
-        Found::BadCheckDigit { expected } => Err(refused(Refusal::BadCheckDigit { expected })),
-        Found::Unknown => Err(refused(Refusal::UnknownCode(data.to_owned()))),
-        Found::NotForSale { value, .. } => Err(refused(Refusal::NotForSale(value))),
+        other => Err(not_one_item(other, data)),
     }
+}
+
+/// The question or the refusal for an input that does not mean exactly one item.
+pub(crate) fn not_one_item(found: Found, data: &str) -> TillError {
+    match found {
+        Found::Several(all) => TillError::Asks(Ask::Item {
+            code: Scanned::parse(data).text,
+            items: all.iter().filter_map(shown).collect(),
+        }),
+        Found::BadCheckDigit { expected } => refused(Refusal::BadCheckDigit { expected }),
+        Found::NotForSale { value, .. } => refused(Refusal::NotForSale(value)),
+        _ => refused(Refusal::UnknownCode(data.to_owned())),
+    }
+}
+
+/// The item with its price, or with the sum on its label.
+pub(crate) fn shown(found: &Found) -> Option<ItemShown> {
+    let item = found.item()?;
+    let price = if let Found::Priced { amount, .. } = found { Price::from(*amount) } else { item.price };
+    let barcode = item.barcodes.first().cloned().unwrap_or_default();
+    Some(ItemShown { code: item.code.clone(), name: item.name.clone(), price, unit: item.unit, barcode })
 }
 
 /// Checks that the line may be sold now, and completes it.
@@ -118,8 +139,8 @@ pub(crate) async fn ready(
         if price < from || price > to {
             return Err(refused(Refusal::PriceOutOfRange { from, to }));
         }
-        permitted = permit_price(books, Some(item), price).await?;
-        (line.price, line.source) = (price, LineSource::OpenPrice);
+        permitted = permit_price(books, Some(item), price.into()).await?;
+        (line.price, line.source) = (price.into(), LineSource::OpenPrice);
     }
     if returns && item.open_price.is_none() {
         line.price = lowest_price(books, item, line.price);
@@ -130,6 +151,7 @@ pub(crate) async fn ready(
         }
         line.traits.mark = Some(unit_of(books, answered, item, unit).await?);
     }
+    check_load(books, &mut line).await?;
     Ok(Ready { line, answers, permitted })
 }
 
@@ -169,7 +191,10 @@ fn loading(books: &Books, answered: &Answers, item: &Item, mut line: NewLine) ->
     };
     let number = number.trim().to_owned();
     let customer = books.receipt().and_then(Receipt::customer);
-    let wallet = if customer == Some(&number) { Wallet::Prepaid } else { Wallet::Gift };
+    let (wallet, number) = match customer.filter(|customer| phone::same(customer, &number)) {
+        Some(customer) => (Wallet::Prepaid, customer.to_owned()),
+        None => (Wallet::Gift, number),
+    };
     let loyalty = books.section::<Loyalty>();
     let prefix = &loyalty.gift.prefix;
     let digits = GIFT_DIGITS.contains(&number.len()) && number.bytes().all(|byte| byte.is_ascii_digit());
@@ -179,16 +204,16 @@ fn loading(books: &Books, answered: &Answers, item: &Item, mut line: NewLine) ->
     }
     line.vat_rate = VatRate::None;
     line.traits.no_discount = true;
-    line.traits.load = Some(Load { wallet, number, points: None });
+    line.traits.load = Some(Load { wallet, number, points: None, valid_until: None });
     Ok(line)
 }
 
 /// An entered price needs `EnterPrice` if it is within the item's range or the item is not in the catalogue, and
 /// `ChangePrice` otherwise.
-pub(crate) async fn permit_price(books: &mut Books, item: Option<&Item>, price: Money) -> Result<Changes, TillError> {
+pub(crate) async fn permit_price(books: &mut Books, item: Option<&Item>, price: Price) -> Result<Changes, TillError> {
     let right = match item.map(|item| item.open_price) {
         Some(None) => Right::ChangePrice,
-        Some(Some([from, to])) if price < from || price > to => Right::ChangePrice,
+        Some(Some([from, to])) if !(from..=to).contains(&price.rounded()) => Right::ChangePrice,
         Some(Some(_)) | None => Right::EnterPrice,
     };
     books.permit(Asked::Right(right)).await
@@ -201,8 +226,8 @@ async fn unit_of(books: &Books, answered: &Answers, item: &Item, unit: Option<Un
         (None, None) => return Err(TillError::Asks(Ask::Mark { name: item.name.clone() })),
         (None, Some(code)) => {
             let unit = UnitCode::parse(code).ok_or_else(|| refused(Refusal::NotTheMark(item.name.clone())))?;
-            match books.catalogue.find(code).await.map_err(not_read)? {
-                Found::Item(found) if found.code == item.code => unit,
+            match books.catalogue.find(code).await.map_err(not_read)?.of_item(&item.code) {
+                Some(Found::Item(_)) => unit,
                 _ => return Err(refused(Refusal::NotTheMark(item.name.clone()))),
             }
         }
@@ -210,11 +235,15 @@ async fn unit_of(books: &Books, answered: &Answers, item: &Item, unit: Option<Un
     Ok(Mark { identity: unit.identity, code: unit.code })
 }
 
-/// Goods returned without a receipt are refunded at their lowest recent price.
-fn lowest_price(books: &Books, item: &Item, price: Money) -> Money {
+/// Goods returned without a receipt are refunded at their lowest recent price; those that the shop buys back, at
+/// the current one.
+pub(crate) fn lowest_price(books: &Books, item: &Item, price: Price) -> Price {
+    if item.buy_back {
+        return price.min(item.price);
+    }
     let since = books.now() - PAST_PRICES;
     let of_late = item.past_prices.iter().filter(|past| past.until >= since).map(|past| past.price);
-    of_late.fold(price.min(item.price), Money::min)
+    of_late.fold(price.min(item.price), Price::min)
 }
 
 /// A line for a catalogue item or, if a price is given, for any item.
@@ -240,6 +269,7 @@ fn traits_of(item: &Item) -> LineTraits {
         no_sale: item.no_sale,
         group: item.group.clone(),
         unit: item.unit,
+        buy_back: item.buy_back,
         ..LineTraits::default()
     }
 }
@@ -250,11 +280,17 @@ pub(crate) fn line_of(item: Item, quantity: Quantity) -> NewLine {
 }
 
 /// A line with a manually entered price.
-pub(crate) fn entered(code: ItemCode, name: String, price: Money, quantity: Quantity, vat_rate: VatRate) -> NewLine {
+pub(crate) fn entered(
+    code: ItemCode,
+    name: String,
+    price: impl Into<Price>,
+    quantity: Quantity,
+    vat_rate: VatRate,
+) -> NewLine {
     NewLine {
         code,
         name,
-        price,
+        price: price.into(),
         quantity,
         off: Vec::new(),
         amount: None,

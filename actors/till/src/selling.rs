@@ -9,11 +9,12 @@ use domain::receipt::{LineSource, LineTraits, NewLine, Receipt};
 use domain::refusal::Refusal;
 use domain::vat::VatRate;
 use messages::v1::catalogue::{Item, Unit};
-use messages::v1::till::{Ask, ItemChoice, ItemShown, TillError, TillReply, WholeLine};
+use messages::v1::till::{Ask, ItemChoice, TillError, TillReply, WholeLine};
 
 use crate::books::{Books, not_read, refused};
 use crate::catalogue::Found;
 use crate::desk::Record;
+use crate::dialogue::Answers;
 use crate::goods::{self, Ready, line_of};
 use crate::participants::Moment;
 use crate::staff::noted_grants;
@@ -26,7 +27,7 @@ const NAMES_MAX: usize = 50;
 impl Till {
     pub(crate) async fn scan(&mut self, data: String, quantity: Option<Quantity>) -> Result<TillReply, TillError> {
         self.books.may_sell()?;
-        let found = self.books.catalogue.find(&data).await.map_err(not_read)?;
+        let found = identify(&self.books, &self.dialogue.answers, &data).await?;
         if let Found::NotForSale { kind: LabelKind::Card, value } = found {
             return self.accounts.customer(&mut self.books, &value).await;
         }
@@ -47,7 +48,7 @@ impl Till {
 
     pub(crate) async fn weigh(&mut self, data: String, tare: Option<Quantity>) -> Result<TillReply, TillError> {
         self.books.may_sell()?;
-        let Found::Item(item) = self.books.catalogue.find(&data).await.map_err(not_read)? else {
+        let Found::Item(item) = identify(&self.books, &self.dialogue.answers, &data).await? else {
             return Err(refused(Refusal::UnknownCode(data)));
         };
         if item.unit != Unit::Kilogram {
@@ -106,6 +107,10 @@ impl Till {
         unit: Option<UnitCode>,
     ) -> Result<TillReply, TillError> {
         let Till { books, devices, dialogue, participants, .. } = self;
+        if !line.price.is_zero() && item.as_ref().is_none_or(|item| !item.gift_card) {
+            // The commit would refuse it too, but only after the cashier was asked for an age or a supervisor.
+            books.require_vat_rate(&line.code, &line.name, line.vat_rate).await?;
+        }
         let Ready { line, mut answers, permitted } = match &item {
             Some(item) => goods::ready(books, &dialogue.answers, item, line, unit).await?,
             None => {
@@ -132,17 +137,23 @@ impl Till {
     }
 }
 
-pub(crate) async fn check_price(books: &Books, data: String) -> Result<TillReply, TillError> {
+/// What `data` means. If it means several items, asks which until the answer names one of them.
+pub(crate) async fn identify(books: &Books, answers: &Answers, data: &str) -> Result<Found, TillError> {
+    let found = books.catalogue.find(data).await.map_err(not_read)?;
+    if let Some(chosen) = answers.item.as_ref().and_then(|code| found.of_item(code)) {
+        return Ok(chosen.clone());
+    }
+    // If the chosen item lost the code while the cashier was choosing, the remaining one is not sold in its place.
+    if answers.item.is_some() || matches!(found, Found::Several(_)) {
+        return Err(goods::not_one_item(found, data));
+    }
+    Ok(found)
+}
+
+pub(crate) async fn check_price(books: &Books, answers: &Answers, data: String) -> Result<TillReply, TillError> {
     books.signed_on()?;
-    let (price, item) = match books.catalogue.find(&data).await.map_err(not_read)? {
-        Found::Item(item) | Found::Weighed { item, .. } | Found::Pieces { item, .. } => (item.price, item),
-        Found::Priced { item, amount, .. } => (amount, item),
-        Found::BadCheckDigit { expected } => return Err(refused(Refusal::BadCheckDigit { expected })),
-        Found::Unknown => return Err(refused(Refusal::UnknownCode(data))),
-        Found::NotForSale { value, .. } => return Err(refused(Refusal::NotForSale(value))),
-    };
-    let barcode = item.barcodes.first().cloned().unwrap_or_default();
-    let item = ItemShown { code: item.code, name: item.name, price, unit: item.unit, barcode };
+    let found = identify(books, answers, &data).await?;
+    let Some(item) = goods::shown(&found) else { return Err(goods::not_one_item(found, &data)) };
     Ok(TillReply { item: Some(Box::new(item)), ..TillReply::default() })
 }
 
@@ -154,7 +165,11 @@ async fn chosen(books: &Books, choice: ItemChoice) -> Result<(ItemCode, Option<I
         }
         ItemChoice::Name(name) => {
             let items = books.catalogue.by_name(&name, NAMES_MAX).await.map_err(not_read)?;
-            let mut exact = items.into_iter().filter(|item| item.name == name);
+            // Nobody can see or type the difference between kinds of spaces.
+            let is_verbatim = items.iter().any(|item| item.name == name);
+            let mut exact = items.into_iter().filter(|item| {
+                if is_verbatim { item.name == name } else { item.name.split_whitespace().eq(name.split_whitespace()) }
+            });
             match (exact.next(), exact.next()) {
                 (Some(_), Some(_)) => Err(refused(Refusal::AmbiguousName(name))),
                 (item, _) => Ok((ItemCode(name), item)),

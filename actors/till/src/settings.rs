@@ -19,6 +19,7 @@ use runtime::disk::Disk;
 use runtime::reference::ActorRef;
 use tokio::sync::watch;
 
+use crate::FiscalLight;
 use crate::catalogue::Catalogue;
 use crate::participants::Participant;
 
@@ -117,6 +118,8 @@ pub struct TillSettings {
     pub training: bool,
     /// Name and version of this program, which must not be newer than the store's.
     pub software: String,
+    /// What the fiscal light of the view goes by.
+    pub fiscal_light: FiscalLight,
 }
 
 impl TillSettings {
@@ -128,6 +131,7 @@ impl TillSettings {
             on_step: None,
             training: false,
             software: link::requests::SOFTWARE.to_owned(),
+            fiscal_light: FiscalLight::default(),
         }
     }
 }

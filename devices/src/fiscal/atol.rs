@@ -16,6 +16,7 @@
 use std::time::Duration;
 
 use domain::money::Money;
+use domain::vat::VatRate;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use serde_json::Value;
@@ -333,6 +334,10 @@ fn is_going_on(status: Status) -> bool {
 }
 
 impl FiscalDevice for Atol {
+    fn vat_rates(&self) -> Option<Vec<VatRate>> {
+        Some(tasks::TAXES.map(|(rate, _)| rate).to_vec())
+    }
+
     fn state(&mut self) -> BoxFuture<'_, Result<FiscalState, FiscalError>> {
         async { answers::state(&self.ask("state of the device", tasks::about_state()).await?) }.boxed()
     }

@@ -9,6 +9,7 @@
 
 use domain::money::Money;
 use domain::quantity::Unit;
+use domain::vat::VatRate;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 
@@ -336,6 +337,10 @@ fn not_made(error: FiscalError) -> FiscalError {
 }
 
 impl FiscalDevice for Shtrih {
+    fn vat_rates(&self) -> Option<Vec<VatRate>> {
+        Some(commands::GROUP_BY_RATE.map(|(rate, _)| rate).to_vec())
+    }
+
     fn state(&mut self) -> BoxFuture<'_, Result<FiscalState, FiscalError>> {
         async {
             let status = self.short_status().await?;

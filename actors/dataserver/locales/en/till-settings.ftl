@@ -1,13 +1,13 @@
-## People at the tills
-people-menu = People at the tills
-people-title = People
+## Cashiers
+people-menu = Cashiers
+people-title = Cashiers
 people-none = Nobody may sign on at a till yet.
 people-roles = What each role may do
-people-all = All people
-person-add = Add a person
-person-new = New person at the tills
+people-all = All cashiers
+person-add = Add a cashier
+person-new = New cashier
 person-number = Number
-person-number-help = The person signs on with it.
+person-number-help = The cashier signs on with it.
 person-name = Name
 person-role = Role
 person-card = Card
@@ -16,10 +16,10 @@ person-card-none = There is no card. Read it here with a reader that works as a 
 person-no-card = Remove the card
 person-pin = PIN
 person-pin-stays = Leave empty to keep it.
-person-remove = Remove this person
-person-remove-sure = The person can no longer sign on at any till. Their receipts stay.
+person-remove = Remove this cashier
+person-remove-sure = The cashier can no longer sign on at any till. Their receipts stay.
 person-number-taken = The number { $number } already belongs to { $name }.
-person-unknown = No person at the tills has this number.
+person-unknown = No cashier has this number.
 word-cashier = Cashier
 word-senior-cashier = Senior cashier
 word-store-admin = Store administrator
@@ -33,8 +33,8 @@ settings-section = Section
 settings-about = About
 settings-all-stores = All stores
 settings-own-stores = Stores with their own
-settings-changed = changed
-settings-built-in = as built in
+settings-changed = Changed
+settings-built-in = Default
 
 ## A section
 section-for = For
@@ -42,11 +42,11 @@ section-for-all = all stores
 section-all = All sections
 section-store-own = This store has its own settings.
 section-store-of-chain = This store uses the settings of the chain.
-section-store-built-in = The settings of this store are as built in.
+section-store-built-in = This store uses the default settings.
 section-chain-changed = The settings of the chain have been changed. They apply to all stores that have none of their own.
-section-chain-built-in = The settings of all stores that have none of their own are as built in.
+section-chain-built-in = Stores that have no settings of their own use the defaults.
 section-use-chain = Use the chain's settings
-section-use-built-in = Use the built-in settings
+section-use-built-in = Use the default settings
 section-remove-sure = What was set here will be lost.
 section-bad-json = The JSON cannot be used: { $why }.
 
@@ -93,12 +93,21 @@ cash-difference-max = Largest difference in a count without a supervisor
 cash-denominations = Banknotes and coins
 cash-denominations-help = One per line, largest first.
 
+## Large numbers
+section-limits = Large numbers
+section-limits-about = Above these limits the till asks the cashier to confirm a typed number.
+limits-change-max = Cash over the sum due
+limits-weight-max = Weight, kg
+limits-quantity-max = Quantity, pieces
+limits-price-max = Typed price
+limits-cash-movement-max = Cash in, cash out and float
+
 ## Sale rules
 section-sale = Sale rules
 section-sale-about = Parked receipts, marked goods, returns.
 sale-parked-keep-prices = A recalled receipt keeps the prices it was parked with
 sale-marks-unchecked-hours-max = Hours for which marked goods are sold unchecked
-sale-marks-unchecked-hours-max-help = Counted while the till gets no answers about codes.
+sale-marks-unchecked-hours-max-help = Counted from the last code that the store checked for the till.
 sale-return-days-max = Days in which a sale can be returned
 sale-return-days-max-help = 0: no limit.
 
@@ -112,6 +121,8 @@ tax-vat-rounding = VAT is rounded
 word-line = per line
 word-group = per rate
 tax-default-vat = Rate of goods that are not in the catalogue, %
+tax-device-rates = VAT rates of the fiscal devices, %
+tax-device-rates-help = One per line. Goods at other rates are refused at the scan. Empty: every rate that the device's protocol has.
 
 ## Quick keys
 section-quick-keys = Quick keys
@@ -153,12 +164,21 @@ section-scales-about = Which goods are on the label scales, by department.
 scales-json = Departments
 scales-json-help = As JSON: deploy/TILL-SETTINGS.md has all fields and a whole example.
 
+## What tills may do with an item
+item-buy-back = Cashiers may buy it back
+item-buy-back-help = Without a receipt or a supervisor: empty bottles, crates.
+item-three-decimals = Price with three decimals
+item-three-decimals-help = For fuel or screws. Label scales and tills that have not been updated refuse such a price.
+bad-third-decimal = { $given } has three decimals: round it, or allow them for this item (three_decimals)
+bad-buy-back = a gift card or an item with an open price cannot be bought back
+
 ## Validation of operators and settings. The REST API and commands answer with these texts too.
 bad-text = 1 to { $max } characters without spaces at the ends are expected
 bad-card-taken = operator "{ $other }" has this card already
 bad-no-pin = operator "{ $given }" is new and needs a PIN
-bad-section = "{ $given }" is not a section of the settings: roles, cash, sale, tax, quick_keys, bindings, receipt_text, loyalty or scales is expected
+bad-section = "{ $given }" is not a section of the settings: roles, cash, limits, sale, tax, quick_keys, bindings, receipt_text, loyalty or scales is expected
 bad-json = the JSON cannot be used: { $why }
+bad-not-object = the JSON is a list, but an object with named fields is expected
 bad-field = "{ $given }" is not a field of it
 bad-percent = { $given } hundredths of a per cent are more than 10000
 bad-denomination = { $given } is not the value of a banknote or coin

@@ -1,13 +1,13 @@
-## Сотрудники касс
-people-menu = Сотрудники касс
-people-title = Сотрудники
+## Кассиры
+people-menu = Кассиры
+people-title = Кассиры
 people-none = Пока никто не может войти на кассе.
 people-roles = Что может каждая роль
-people-all = Все сотрудники
-person-add = Добавить сотрудника
-person-new = Новый сотрудник касс
+people-all = Все кассиры
+person-add = Добавить кассира
+person-new = Новый кассир
 person-number = Номер
-person-number-help = С ним сотрудник входит на кассе.
+person-number-help = С ним кассир входит на кассе.
 person-name = Имя
 person-role = Роль
 person-card = Карта сотрудника
@@ -16,10 +16,10 @@ person-card-none = Карты нет. Считайте её здесь скан�
 person-no-card = Забрать карту
 person-pin = Пароль для кассы
 person-pin-stays = Оставьте поле пустым, чтобы не менять пароль.
-person-remove = Удалить сотрудника
+person-remove = Удалить кассира
 person-remove-sure = Он больше не сможет войти ни на одной кассе. Его чеки останутся.
 person-number-taken = Номер { $number } уже занят, его использует { $name }.
-person-unknown = Сотрудника касс с таким номером нет.
+person-unknown = Кассира с таким номером нет.
 word-cashier = Кассир
 word-senior-cashier = Старший кассир
 word-store-admin = Администратор магазина
@@ -33,8 +33,8 @@ settings-section = Раздел
 settings-about = О чём
 settings-all-stores = Для всех магазинов
 settings-own-stores = Магазины со своими настройками
-settings-changed = изменён
-settings-built-in = стандартный
+settings-changed = Изменён
+settings-built-in = По умолчанию
 
 ## Раздел
 section-for = Для кого
@@ -42,11 +42,11 @@ section-for-all = все магазины
 section-all = Все разделы
 section-store-own = У этого магазина свои настройки.
 section-store-of-chain = Этот магазин работает по общим настройкам сети.
-section-store-built-in = Этот магазин работает по стандартным настройкам.
+section-store-built-in = Этот магазин работает с настройками по умолчанию.
 section-chain-changed = Общие настройки сети изменены. Они действуют в магазинах, у которых нет своих.
-section-chain-built-in = Действуют стандартные настройки — во всех магазинах, у которых нет своих.
+section-chain-built-in = В магазинах без своих настроек действуют настройки по умолчанию.
 section-use-chain = Вернуть общие настройки сети
-section-use-built-in = Вернуть стандартные настройки
+section-use-built-in = Вернуть настройки по умолчанию
 section-remove-sure = То, что настроено здесь, будет потеряно.
 section-bad-json = Ошибка в JSON: { $why }.
 
@@ -93,12 +93,21 @@ cash-difference-max = Наибольшее расхождение при пер�
 cash-denominations = Банкноты и монеты
 cash-denominations-help = Каждая с новой строки, сначала крупные.
 
+## Большие числа
+section-limits = Большие числа
+section-limits-about = Выше этих пределов касса просит кассира подтвердить введённое число.
+limits-change-max = Наличные сверх суммы чека
+limits-weight-max = Вес, кг
+limits-quantity-max = Количество, шт.
+limits-price-max = Введённая цена
+limits-cash-movement-max = Внесение, изъятие и размен
+
 ## Правила продажи
 section-sale = Правила продажи
 section-sale-about = Отложенные чеки, маркированный товар, возвраты.
 sale-parked-keep-prices = В отложенном чеке остаются цены, с которыми его отложили
 sale-marks-unchecked-hours-max = Сколько часов продавать маркированный товар без проверки
-sale-marks-unchecked-hours-max-help = Считается время, когда касса не получает ответов о кодах.
+sale-marks-unchecked-hours-max-help = Считаются с последнего кода, который магазин проверил для кассы.
 sale-return-days-max = Сколько дней можно вернуть покупку
 sale-return-days-max-help = 0 — без ограничения.
 
@@ -112,6 +121,8 @@ tax-vat-rounding = НДС округляется
 word-line = в каждой строке
 word-group = один раз по каждой ставке
 tax-default-vat = Ставка для товаров, которых нет в каталоге, %
+tax-device-rates = Ставки НДС в ККТ, %
+tax-device-rates-help = Каждая с новой строки. Товары с другими ставками касса не добавит в чек. Если пусто, действуют все ставки протокола ККТ.
 
 ## Быстрые товары
 section-quick-keys = Быстрые товары
@@ -153,12 +164,21 @@ section-scales-about = Какие товары загружены в весы, �
 scales-json = Отделы
 scales-json-help = В формате JSON: все поля и полный пример — в файле deploy/TILL-SETTINGS.md.
 
+## Что касса может делать с товаром
+item-buy-back = Кассир может принимать его у покупателей
+item-buy-back-help = Без чека и без старшего: пустые бутылки, ящики.
+item-three-decimals = Цена с тремя знаками после запятой
+item-three-decimals-help = Для топлива или крепежа. Весы с этикетками и необновлённые кассы такую цену не принимают.
+bad-third-decimal = в { $given } три знака после запятой: округлите цену или разрешите их для товара (three_decimals)
+bad-buy-back = подарочную карту и товар со свободной ценой нельзя принимать у покупателей
+
 ## Проверка сотрудников и настроек
 bad-text = нужно от 1 до { $max } символов без пробелов по краям
 bad-card-taken = эта карта уже есть у сотрудника № { $other }
 bad-no-pin = Новому сотруднику № { $given } нужен пароль для кассы
 bad-section = В настройках нет раздела «{ $given }»
 bad-json = Ошибка в JSON: { $why }
+bad-not-object = В JSON нужен объект с названиями полей, а не список
 bad-field = В этом разделе нет поля «{ $given }»
 bad-percent = нельзя больше 100 % (указано сотых долей процента: { $given })
 bad-denomination = { $given } не может быть номиналом купюры или монеты

@@ -1,13 +1,13 @@
-## Працівники кас
-people-menu = Працівники кас
-people-title = Працівники
+## Касири
+people-menu = Касири
+people-title = Касири
 people-none = Поки ніхто не може увійти на касі.
 people-roles = Що може кожна роль
-people-all = Усі працівники
-person-add = Додати працівника
-person-new = Новий працівник кас
+people-all = Усі касири
+person-add = Додати касира
+person-new = Новий касир
 person-number = Номер
-person-number-help = З ним працівник входить на касі.
+person-number-help = З ним касир входить на касі.
 person-name = Ім’я
 person-role = Роль
 person-card = Картка працівника
@@ -16,10 +16,10 @@ person-card-none = Картки немає. Зчитайте її тут ска�
 person-no-card = Забрати картку
 person-pin = Пароль для каси
 person-pin-stays = Залиште поле порожнім, щоб не змінювати пароль.
-person-remove = Видалити працівника
+person-remove = Видалити касира
 person-remove-sure = Він більше не зможе увійти на жодній касі. Його чеки залишаться.
 person-number-taken = Номер { $number } уже зайнято, його використовує { $name }.
-person-unknown = Працівника кас із таким номером немає.
+person-unknown = Касира з таким номером немає.
 word-cashier = Касир
 word-senior-cashier = Старший касир
 word-store-admin = Адміністратор магазину
@@ -33,8 +33,8 @@ settings-section = Розділ
 settings-about = Про що
 settings-all-stores = Для всіх магазинів
 settings-own-stores = Магазини зі своїми налаштуваннями
-settings-changed = змінено
-settings-built-in = стандартний
+settings-changed = Змінено
+settings-built-in = Типово
 
 ## Розділ
 section-for = Для кого
@@ -42,11 +42,11 @@ section-for-all = усі магазини
 section-all = Усі розділи
 section-store-own = Цей магазин має свої налаштування.
 section-store-of-chain = Цей магазин працює за спільними налаштуваннями мережі.
-section-store-built-in = Цей магазин працює за стандартними налаштуваннями.
+section-store-built-in = Цей магазин працює за типовими налаштуваннями.
 section-chain-changed = Спільні налаштування мережі змінено. Вони діють у магазинах, які не мають своїх.
-section-chain-built-in = Діють стандартні налаштування — в усіх магазинах, які не мають своїх.
+section-chain-built-in = У магазинах без своїх налаштувань діють типові.
 section-use-chain = Повернути спільні налаштування мережі
-section-use-built-in = Повернути стандартні налаштування
+section-use-built-in = Повернути типові налаштування
 section-remove-sure = Те, що налаштовано тут, буде втрачено.
 section-bad-json = Помилка в JSON: { $why }.
 
@@ -93,12 +93,21 @@ cash-difference-max = Найбільша розбіжність під час п
 cash-denominations = Банкноти й монети
 cash-denominations-help = Кожна з нового рядка, спочатку великі.
 
+## Великі числа
+section-limits = Великі числа
+section-limits-about = Понад ці межі каса просить касира підтвердити введене число.
+limits-change-max = Готівка понад суму чека
+limits-weight-max = Вага, кг
+limits-quantity-max = Кількість, шт.
+limits-price-max = Введена ціна
+limits-cash-movement-max = Внесення, вилучення й розмін
+
 ## Правила продажу
 section-sale = Правила продажу
 section-sale-about = Відкладені чеки, маркований товар, повернення.
 sale-parked-keep-prices = У відкладеному чеку залишаються ціни, з якими його відклали
 sale-marks-unchecked-hours-max = Скільки годин продавати маркований товар без перевірки
-sale-marks-unchecked-hours-max-help = Рахується час, коли каса не отримує відповідей про коди.
+sale-marks-unchecked-hours-max-help = Рахуються від останнього коду, який магазин перевірив для каси.
 sale-return-days-max = Скільки днів можна повернути покупку
 sale-return-days-max-help = 0 — без обмеження.
 
@@ -112,6 +121,8 @@ tax-vat-rounding = ПДВ округлюється
 word-line = у кожному рядку
 word-group = один раз за кожною ставкою
 tax-default-vat = Ставка для товарів, яких немає в каталозі, %
+tax-device-rates = Ставки ПДВ у РРО, %
+tax-device-rates-help = Кожна з нового рядка. Товари з іншими ставками каса не додасть до чека. Якщо порожньо, діють усі ставки протоколу РРО.
 
 ## Швидкі товари
 section-quick-keys = Швидкі товари
@@ -153,12 +164,21 @@ section-scales-about = Які товари завантажено у ваги, �
 scales-json = Відділи
 scales-json-help = У форматі JSON: усі поля й повний приклад — у файлі deploy/TILL-SETTINGS.md.
 
+## Що каса може робити з товаром
+item-buy-back = Касир може приймати його в покупців
+item-buy-back-help = Без чека й без старшого: порожні пляшки, ящики.
+item-three-decimals = Ціна з трьома знаками після коми
+item-three-decimals-help = Для пального чи кріплення. Ваги з етикетками й неоновлені каси такої ціни не приймають.
+bad-third-decimal = у { $given } три знаки після коми: округліть ціну або дозвольте їх для товару (three_decimals)
+bad-buy-back = подарункову картку й товар із вільною ціною не можна приймати в покупців
+
 ## Перевірка працівників і налаштувань
 bad-text = потрібно від 1 до { $max } символів без пробілів по краях
 bad-card-taken = ця картка вже є у працівника № { $other }
 bad-no-pin = Новому працівникові № { $given } потрібен пароль для каси
 bad-section = У налаштуваннях немає розділу «{ $given }»
 bad-json = Помилка в JSON: { $why }
+bad-not-object = У JSON потрібен об’єкт із назвами полів, а не список
 bad-field = У цьому розділі немає поля «{ $given }»
 bad-percent = не можна більше ніж 100 % (вказано сотих часток відсотка: { $given })
 bad-denomination = { $given } не може бути номіналом купюри чи монети

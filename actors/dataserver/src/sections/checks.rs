@@ -1,18 +1,23 @@
 //! Validation of each section. Limits are generous: they catch mistakes and do not set policy.
 
 use domain::item::check_code;
-use domain::limits::AMOUNT_MAX;
+use domain::limits::{AMOUNT_MAX, QUANTITY_MAX};
 use domain::money::Money;
+use domain::quantity::Quantity;
 use domain::validation::{Mistake, check_amount, check_count, check_range, is_plain};
 use domain::word::word_of;
 use domain::{loyalty, require};
 use messages::codec::to_body;
-use messages::v1::settings::{Bindings, CashRules, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, TaxRules};
+use messages::v1::settings::{
+    Bindings, CashRules, EntryLimits, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, TaxRules,
+};
 
 /// Nobody rounds a receipt to more than a banknote.
 const ROUND_TO_MAX: Money = Money::from_minor(10_000);
 /// Kinds of banknotes and coins; no currency has more.
 const DENOMINATIONS_MAX: usize = 30;
+/// No fiscal device has more tax groups.
+const RATES_MAX: usize = 32;
 /// Keys of a till with a large keyboard.
 const QUICK_KEYS_MAX: usize = 100;
 /// Longest label that fits a key, in characters.
@@ -67,6 +72,18 @@ impl Check for CashRules {
     }
 }
 
+impl Check for EntryLimits {
+    fn check(&self) -> Result<(), Mistake> {
+        check_amount("change_max", self.change_max, AMOUNT_MAX)?;
+        for (field, limit) in [("weight_max", self.weight_max), ("quantity_max", self.quantity_max)] {
+            let fits = (Quantity::ZERO..=QUANTITY_MAX).contains(&limit);
+            require!(fits, field, "bad-range", given = limit, min = 0, max = QUANTITY_MAX);
+        }
+        check_amount("price_max", self.price_max, AMOUNT_MAX)?;
+        check_amount("cash_movement_max", self.cash_movement_max, AMOUNT_MAX)
+    }
+}
+
 impl Check for QuickKeys {
     fn check(&self) -> Result<(), Mistake> {
         check_count("keys", self.keys.len(), QUICK_KEYS_MAX)?;
@@ -92,9 +109,8 @@ impl Check for Bindings {
 }
 
 impl Check for TaxRules {
-    /// Its types leave nothing to check.
     fn check(&self) -> Result<(), Mistake> {
-        Ok(())
+        check_count("device_rates", self.device_rates.len(), RATES_MAX)
     }
 }
 

@@ -5,13 +5,14 @@ use std::sync::atomic::Ordering;
 use dataserver::requests::{PublishError, Published, PutTillSettings, RemoveTillSettings, SettingsKey};
 use dataserver::{browse, sections};
 use domain::ids::StoreId;
+use domain::limits::QUANTITY_MAX;
 use domain::rights::{Permissions, Right};
 use link::datasets::DatasetSource;
 use link::datasets::table::TableDatasets;
 use messages::codec::from_body;
 use messages::v1::catalogue::Role;
 use messages::v1::settings::{CashRules, Direction, Roles, TILL_SETTINGS};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::{Hq, at_hq, published};
 
@@ -91,6 +92,12 @@ async fn what_cannot_be_is_refused_in_a_sentence() {
             ("receipt_text", json!({"language": "de"}), "language: \"de\" is not supported: en, ru or uk is expected"),
             ("receipt_text", json!({"template": long}), "template: 20001 bytes are more than the 20000 allowed"),
             ("receipt_text", json!({"template": "a\u{1b}b"}), "template: it has a control character other than a line break or a tab"),
+            ("sale", json!([true]), "the JSON is a list, but an object with named fields is expected"),
+            ("sale", json!({"marks_unchecked_hours_max": 8_761}), "marks_unchecked_hours_max: 8761 hours are more than 8760"),
+            ("limits", json!({"change_max": "-1"}), "change_max: -1.00 is not between 0 and 9999999999.99"),
+            ("limits", json!({"weight_max": "-1"}), &format!("weight_max: -1 is not between 0 and {QUANTITY_MAX}")),
+            ("tax", json!({"device_rates": vec!["1"; 33]}), "device_rates: 33 are more than the 32 allowed"),
+            ("quick_keys", json!({"keys": [{"item": "1", "lable": "x"}]}), "\"keys.0.lable\" is not a field of it"),
             ("sale", json!({"return_days_max": 3_651}), "return_days_max: 3651 days are more than 3650"),
             ("loyalty", json!({"programmes": [{"asset": 1, "name": "P", "from": "2026-02-01", "until": "2026-01-01"}]}), "programmes: P: until: 2026-01-01 is before 2026-02-01, its first day"),
             ("loyalty", json!({"gift": {"prefix": "27-7"}}), "gift.prefix: \"27-7\" is not 0 to 8 digits"),
@@ -110,29 +117,70 @@ async fn what_cannot_be_is_refused_in_a_sentence() {
         assert!(unread.starts_with("settings sale, the JSON cannot be used: invalid type"), "{unread}");
         assert_eq!(
             put(hq, "weather", None, "{}").await.unwrap_err().to_string(),
-            "\"weather\" is not a section of the settings: roles, cash, sale, tax, quick_keys, bindings, receipt_text, loyalty or scales is expected"
+            "\"weather\" is not a section of the settings: roles, cash, limits, sale, tax, quick_keys, bindings, receipt_text, loyalty or scales is expected"
         );
         assert_eq!(hq.versions(TILL_SETTINGS).await, 0);
     })
     .await;
 }
 
+#[test]
+fn a_field_that_is_left_out_has_its_default() {
+    for kind in sections::SECTIONS {
+        assert_eq!(kind.json(&kind.body("\u{feff}{}\r\n").unwrap()), Ok(kind.defaults()), "{}", kind.name);
+        assert_eq!(kind.body("{} {}").unwrap_err().key, "bad-json");
+    }
+}
+
+/// The JSON pointer of every object in `value`, which is at `at`.
+fn objects(value: &Value, at: String) -> Vec<String> {
+    match value {
+        Value::Object(fields) => {
+            let inner = fields.iter().flat_map(|(name, value)| objects(value, format!("{at}/{name}")));
+            inner.chain([at.clone()]).collect()
+        }
+        Value::Array(values) => (0..).zip(values).flat_map(|(n, value)| objects(value, format!("{at}/{n}"))).collect(),
+        _ => Vec::new(),
+    }
+}
+
+#[test]
+fn an_unknown_field_is_refused_by_name_at_any_depth() {
+    for kind in sections::SECTIONS {
+        let example: Value = serde_json::from_str(example_of(kind.name)).unwrap();
+        // Any word may be bound to an action.
+        for at in objects(&example, String::new()).into_iter().filter(|at| at != "/bindings") {
+            let mut wrong = example.clone();
+            let object = wrong.pointer_mut(&at).unwrap().as_object_mut().unwrap();
+            *object = [("a_typo".to_owned(), json!("1"))].into_iter().chain(object.clone()).collect();
+            let mistake = kind.body(&wrong.to_string()).unwrap_err();
+            assert!(mistake.args[0].1.contains("a_typo"), "{}{at}: {mistake:?}", kind.name);
+        }
+    }
+}
+
+const PAGE: &str = include_str!("../../../../deploy/TILL-SETTINGS.md");
+
+fn part_of(section: &str) -> &'static str {
+    PAGE.split_once(&format!("\n## {section}\n")).unwrap().1.split("\n## ").next().unwrap()
+}
+
+fn example_of(section: &str) -> &'static str {
+    part_of(section).split("```json\n").nth(1).unwrap().split("```").next().unwrap()
+}
+
 /// The page names every section and field there is, and its examples can be put.
 #[tokio::test]
 async fn the_page_of_the_settings_is_right() {
-    let page = include_str!("../../../../deploy/TILL-SETTINGS.md");
     at_hq(async |hq| {
         for kind in sections::SECTIONS {
-            let (_, part) = page.split_once(&format!("\n## {}\n", kind.name)).unwrap();
-            let part = part.split("\n## ").next().unwrap();
             for field in kind.defaults().as_object().unwrap().keys() {
-                assert!(part.contains(&format!("`{field}`")), "{}.{field}", kind.name);
+                assert!(part_of(kind.name).contains(&format!("`{field}`")), "{}.{field}", kind.name);
             }
-            let example = part.split("```json\n").nth(1).unwrap().split("```").next().unwrap();
-            put(hq, kind.name, None, example).await.unwrap();
+            put(hq, kind.name, None, example_of(kind.name)).await.unwrap();
         }
         for right in Right::ALL {
-            assert!(page.contains(&format!("`{right}`")), "{right}");
+            assert!(PAGE.contains(&format!("`{right}`")), "{right}");
         }
     })
     .await;

@@ -199,3 +199,22 @@ fn a_rule_that_makes_no_sense_is_refused() {
         assert_eq!(refusal.as_deref(), Some(sentence));
     }
 }
+
+#[test]
+fn all_forms_of_a_upc_have_one_key_and_find_each_other() {
+    for payload in (0..2_000_000).step_by(997) {
+        let mut checked = ('0'..='9').map(|check| format!("{payload:07}{check}"));
+        let (upc_a, upc_e) = checked.find_map(|upc_e| Some((upc_a_of_upc_e(&upc_e)?, upc_e))).expect("a check digit");
+        let lost = |form: &str| form.strip_prefix('0').unwrap_or(form).to_owned();
+        let forms = [format!("00{upc_a}"), format!("0{upc_a}"), lost(&upc_a), lost(&upc_e), upc_a, upc_e];
+        for scanned in &forms {
+            assert_eq!(key(scanned), forms[0]);
+            let looked_for = spellings(scanned);
+            assert!(looked_for.len() < 32, "{scanned}");
+            assert!(forms.iter().all(|stored| looked_for.contains(&identity(stored))), "{scanned}: {looked_for:?}");
+        }
+    }
+    for other in ["", "17", "0017", "36000291453", "MILK-0001", "ЁЖИК"] {
+        assert_eq!((key(other), spellings(other)), (other.to_owned(), vec![other.to_owned()]));
+    }
+}

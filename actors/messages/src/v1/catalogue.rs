@@ -2,7 +2,7 @@
 
 pub use domain::barcode::in_store::LabelKind as BarcodeKind;
 use domain::barcode::in_store::{BadRule, InStoreRule};
-use domain::ids::OperatorNumber;
+use domain::ids::{OperatorNumber, StoreId};
 pub use domain::item::{Item, PastPrice};
 pub use domain::quantity::Unit;
 use serde::{Deserialize, Serialize};
@@ -56,4 +56,13 @@ pub struct Operator {
     /// SHA-256, in hex, of the code on the operator's card; with the card no PIN is needed.
     #[serde(default)]
     pub card_hash: Option<String>,
+    /// Where the operator may sign on; empty: in every store.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stores: Vec<StoreId>,
+}
+
+impl Operator {
+    pub fn works_in(&self, store: &StoreId) -> bool {
+        self.stores.is_empty() || self.stores.contains(store)
+    }
 }

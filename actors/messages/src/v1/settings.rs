@@ -10,6 +10,7 @@ use domain::loyalty::Programme;
 use domain::loyalty::gift::GiftRules;
 use domain::loyalty::limits::CashierLimits;
 use domain::money::Money;
+use domain::quantity::Quantity;
 use domain::receipt::{PriceVat, VatRounding};
 use domain::rights::Permissions;
 pub use domain::rounding::Direction;
@@ -30,6 +31,7 @@ pub trait Section: Default + Clone + Serialize + DeserializeOwned + Send + Sync 
 
 /// What each role may do. A role that is not named has its built-in rights.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Roles {
     pub roles: BTreeMap<Role, Permissions>,
 }
@@ -72,8 +74,37 @@ impl Default for CashRules {
     }
 }
 
+/// The largest numbers that the cashier's screen accepts without asking whether they are meant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EntryLimits {
+    /// Cash given over the sum that is due.
+    pub change_max: Money,
+    /// A typed weight, in kilograms.
+    pub weight_max: Quantity,
+    /// A typed number of pieces.
+    pub quantity_max: Quantity,
+    /// A typed price.
+    pub price_max: Money,
+    /// Cash put into the drawer or taken out, including the float.
+    pub cash_movement_max: Money,
+}
+
+impl Default for EntryLimits {
+    fn default() -> EntryLimits {
+        EntryLimits {
+            change_max: Money::from_minor(500_000),
+            weight_max: Quantity::from_thousandths(30_000),
+            quantity_max: Quantity::from_thousandths(100_000),
+            price_max: Money::from_minor(5_000_000),
+            cash_movement_max: Money::from_minor(10_000_000),
+        }
+    }
+}
+
 /// Goods that are sold with one key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct QuickKeys {
     /// In the order in which they are shown; the first nine have digits.
     pub keys: Vec<QuickKey>,
@@ -87,6 +118,7 @@ pub struct QuickKey {
 
 /// Custom keys and command words, in addition to the built-in ones. Keys are named as in scripts ("F3", "Ctrl+P", "ё").
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Bindings {
     /// By key or word, the name of the action.
     pub bindings: BTreeMap<String, String>,
@@ -113,7 +145,7 @@ impl Default for ReceiptText {
 }
 
 /// How sales are taxed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TaxRules {
     /// Where VAT is rounded.
@@ -122,11 +154,19 @@ pub struct TaxRules {
     pub price_vat: PriceVat,
     /// The rate of goods that are sold by an entered price and are not in the catalogue.
     pub default_vat: VatRate,
+    /// The rates that the store's fiscal devices are set up for. Empty: all that their protocol has.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub device_rates: Vec<VatRate>,
 }
 
 impl Default for TaxRules {
     fn default() -> TaxRules {
-        TaxRules { vat_rounding: VatRounding::Line, price_vat: PriceVat::Included, default_vat: VatRate::percent(22) }
+        TaxRules {
+            vat_rounding: VatRounding::Line,
+            price_vat: PriceVat::Included,
+            default_vat: VatRate::percent(22),
+            device_rates: Vec::new(),
+        }
     }
 }
 
@@ -164,6 +204,7 @@ macro_rules! sections {
 sections!(
     Roles => "roles",
     CashRules => "cash",
+    EntryLimits => "limits",
     QuickKeys => "quick_keys",
     Bindings => "bindings",
     ReceiptText => "receipt_text",

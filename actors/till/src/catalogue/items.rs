@@ -1,17 +1,18 @@
 //! Writing items, with the barcodes and the words by which they are found.
 //!
 //! An item's previous identities are read from its old row, so no table needs an index by item. A barcode shared by two
-//! items belongs to the one that changed last; if that one drops it or is deleted, it reverts to the other.
+//! items is indexed for both.
 
 use std::collections::{BTreeSet, HashMap};
 
 use domain::barcode::identity;
+use domain::item::search_form;
 use link::datasets::Change;
 use messages::codec::from_body;
 use messages::v1::catalogue::Item;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Value};
 
-use super::rows::{BARCODE, CODE, PLU, words_of};
+use super::rows::{BARCODE, CODE, PLU};
 use super::sink::{batch_of, insert, signed};
 use crate::store::statement;
 
@@ -50,7 +51,7 @@ pub(super) async fn keep(transaction: &DatabaseTransaction, changes: Vec<Change>
         let id = old.as_ref().map_or(next_id, |old| old.id);
         next_id = next_id.max(id + 1);
         let (known_by, name) = match old.and_then(|old| old.item) {
-            Some(old) => (identities(&old), Some(words_of(&old.name))),
+            Some(old) => (identities(&old), Some(search_form(&old.name))),
             None => (BTreeSet::new(), None),
         };
         let to_be_known_by = identities(&item);
@@ -60,7 +61,7 @@ pub(super) async fn keep(transaction: &DatabaseTransaction, changes: Vec<Change>
         for (kind, value) in to_be_known_by.difference(&known_by) {
             writes.identities.push([value.as_str().into(), (*kind).into(), id.into()]);
         }
-        let words = words_of(&item.name);
+        let words = search_form(&item.name);
         if name.as_ref() != Some(&words) {
             if name.is_some() {
                 delete_words(transaction, id).await?;

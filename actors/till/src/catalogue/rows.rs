@@ -1,16 +1,16 @@
-//! Reading the catalogue's tables. Every look-up goes by an index; statements are constant, so each is prepared once.
+//! Reading the catalogue's tables. Every look-up goes by an index; statements have few shapes, each prepared once.
 
-use std::cmp::Reverse;
 use std::collections::HashMap;
 
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::OperatorNumber;
+use domain::item::search_form;
 use messages::codec::from_body;
 use messages::v1::catalogue::{BarcodeRule, Item, Operator};
 use sea_orm::{ConnectionTrait, DbErr, QueryResult};
 use serde::de::DeserializeOwned;
 
-use super::Catalogue;
+use super::{CHOICES_MAX, Catalogue};
 use crate::store::statement;
 
 /// Kinds of `pos_identity`: barcode, item code, PLU.
@@ -20,8 +20,6 @@ pub(super) const PLU: i32 = 2;
 
 /// An identity of an item: kind and value.
 pub(super) type KnownAs<'a> = (i32, &'a str);
-/// Identities tried in one query.
-pub(super) const WAYS: usize = 3;
 
 /// How many matching names are ranked. A word that matches more is too common to tell goods apart.
 const NAMES_LOOKED_AT: i64 = 200;
@@ -44,33 +42,43 @@ pub(super) async fn load_again_unless<C: ConnectionTrait>(db: &C, layout: i64) -
     Ok(())
 }
 
-/// The item with the first of these identities that matches; if several have it, the one that changed last.
-pub(super) async fn item<C: ConnectionTrait>(db: &C, ways: [KnownAs<'_>; WAYS]) -> Result<Option<Item>, DbErr> {
-    let select = "SELECT claim.kind, claim.value, item.version, item.body FROM (
-            SELECT kind, value, item FROM pos_identity WHERE value IN (?1, ?2, ?3) UNION ALL
-            SELECT kind, value, item FROM pos_identity_recent WHERE value IN (?1, ?2, ?3)) AS claim
-        CROSS JOIN item ON item.id = claim.item";
-    let mut best: Option<(Reverse<usize>, i64, QueryResult)> = None;
-    for row in db.query_all_raw(statement(select, ways.map(|(_, value)| value.into()))).await? {
-        let (kind, value): (i32, String) = (row.try_get_by_index(0)?, row.try_get_by_index(1)?);
-        let Some(place) = ways.iter().position(|way| *way == (kind, value.as_str())) else { continue };
-        let (place, version) = (Reverse(place), row.try_get_by_index(2)?);
-        if best.as_ref().is_none_or(|best| (best.0, best.1) < (place, version)) {
-            best = Some((place, version, row));
+/// The items that have any of these identities, each once: in the order of `ways`, which must not be empty, then by
+/// code. A placeholder barcode may be on thousands of items, so only a few are read for each identity.
+pub(super) async fn items<C: ConnectionTrait>(db: &C, ways: &[KnownAs<'_>]) -> Result<Vec<Item>, DbErr> {
+    let claims = ways.iter().zip(1..).flat_map(|((kind, _), place)| {
+        ["pos_identity", "pos_identity_recent"].map(|table| {
+            format!(
+                "SELECT {place} AS place, item FROM
+                    (SELECT item FROM {table} WHERE value = ?{place} AND kind = {kind} LIMIT {CHOICES_MAX})"
+            )
+        })
+    });
+    let claims = claims.collect::<Vec<_>>().join(" UNION ALL ");
+    let select =
+        format!("SELECT claim.place, item.body FROM ({claims}) AS claim CROSS JOIN item ON item.id = claim.item");
+    let mut found: Vec<(i64, Item)> = Vec::new();
+    for row in db.query_all_raw(statement(&select, ways.iter().map(|(_, value)| (*value).into()))).await? {
+        found.push((row.try_get_by_index(0)?, body(&row, 1)?));
+    }
+    found.sort_by(|a, b| (a.0, &a.1.code).cmp(&(b.0, &b.1.code)));
+    Ok(distinct(found.into_iter().map(|(_, item)| item)))
+}
+
+/// The first occurrence of each item in a short list.
+pub(super) fn distinct(all: impl IntoIterator<Item = Item>) -> Vec<Item> {
+    let mut items: Vec<Item> = Vec::new();
+    for item in all {
+        if items.iter().all(|known| known.code != item.code) {
+            items.push(item);
         }
     }
-    best.map(|(_, _, row)| body(&row, 3)).transpose()
+    items
 }
 
 /// The bodies of all sections of the settings, by key.
 pub(super) async fn settings<C: ConnectionTrait>(db: &C) -> Result<HashMap<String, Vec<u8>>, DbErr> {
     let rows = db.query_all_raw(statement("SELECT key, body FROM till_setting", [])).await?;
     rows.iter().map(|row| Ok((row.try_get_by_index(0)?, row.try_get_by_index(1)?))).collect()
-}
-
-/// Normalises a name for the index: people write "е" and "ё" interchangeably.
-pub(super) fn words_of(name: &str) -> String {
-    name.replace('ё', "е").replace('Ё', "Е")
 }
 
 impl Catalogue {
@@ -92,7 +100,7 @@ impl Catalogue {
 
     /// Items whose names contain every word of `text`, whole or as a prefix. An exact match comes first.
     pub async fn by_name(&self, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
-        let wanted = words_of(text).to_lowercase();
+        let wanted = search_form(text);
         let words = wanted.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
         let query = words.map(|word| format!("\"{word}\"*")).collect::<Vec<_>>().join(" ");
         if query.is_empty() {
@@ -103,7 +111,7 @@ impl Catalogue {
         let rows = self.reader().query_all_raw(statement(select, [query.into(), NAMES_LOOKED_AT.into()])).await?;
         let mut items = rows.iter().map(|row| body(row, 0)).collect::<Result<Vec<Item>, DbErr>>()?;
         items.sort_by_cached_key(|item| {
-            let name = words_of(&item.name).to_lowercase();
+            let name = search_form(&item.name);
             (name != wanted, !name.starts_with(&wanted), name)
         });
         items.truncate(limit);
@@ -111,7 +119,7 @@ impl Catalogue {
     }
 }
 
-/// Items whose barcode, code or PLU begins with `text`, ordered by that value.
+/// Items whose barcode, code or PLU begins with `text`, ordered by that value. An item may come twice.
 pub(super) async fn items_by_code<C: ConnectionTrait>(db: &C, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
     // Every value with the prefix sorts between the prefix and the prefix followed by the highest character. Each table
     // returns only its first few in index order, so a short prefix never sorts a million rows.
@@ -124,15 +132,7 @@ pub(super) async fn items_by_code<C: ConnectionTrait>(db: &C, text: &str, limit:
     let limit = i64::try_from(limit).unwrap_or(i64::MAX);
     let values = [text.into(), format!("{text}\u{10ffff}").into(), limit.into()];
     let rows = db.query_all_raw(statement(select, values)).await?;
-    let mut items: Vec<Item> = Vec::with_capacity(rows.len());
-    for row in &rows {
-        let item: Item = body(row, 0)?;
-        // Several identities of one item may share the prefix.
-        if items.iter().all(|known| known.code != item.code) {
-            items.push(item);
-        }
-    }
-    Ok(items)
+    rows.iter().map(|row| body(row, 0)).collect()
 }
 
 /// The in-store barcode rules. An invalid one is logged and skipped, so that the other labels can still be read.

@@ -10,6 +10,8 @@ use sea_orm::TransactionTrait;
 
 use super::*;
 
+mod codes;
+
 struct Fixture {
     folder: tempfile::TempDir,
     catalogue: Catalogue,
@@ -28,7 +30,12 @@ impl Fixture {
     }
 
     async fn find(&self, scanned: &str) -> String {
-        match self.catalogue.find(scanned).await.unwrap() {
+        Fixture::told(self.catalogue.find(scanned).await.unwrap())
+    }
+
+    fn told(found: Found) -> String {
+        match found {
+            Found::Several(all) => all.into_iter().map(Fixture::told).collect::<Vec<_>>().join(" or "),
             Found::Item(item) => format!("item {}", item.code),
             Found::Weighed { item, quantity } => format!("{} kg of {}", quantity, item.code),
             Found::Priced { item, amount, quantity, price: Some(price) } if price != item.price => {
@@ -132,7 +139,7 @@ async fn retail_s03_s04_s05_s09_an_input_is_found_or_refused() {
         ("MILK", "item MILK"),
         ("123", "item APPLE"),
         ("00123", "item APPLE"),
-        ("777", "item 777"),
+        ("777", "item 777 or item PLU777"),
         ("MISPRINT", "item 777"),
         ("0048519059669", "item PEANUT"),
         ("048519059669", "item PEANUT"),
@@ -210,14 +217,14 @@ async fn retail_s56_a_tombstone_before_its_item_is_harmless() {
 }
 
 #[tokio::test]
-async fn a_barcode_that_moves_ends_with_the_item_that_changed_last() {
+async fn a_barcode_that_moves_finds_the_items_that_have_it_now() {
     let barcode = "4600000000015";
     let with = |code| item(code, 100, &[barcode], None);
     let without = |code| item(code, 100, &[], None);
     for (moves, owner) in [
         (vec![put(2, &without("OLD")), put(3, &with("NEW"))], "item NEW"),
         (vec![put(2, &with("NEW")), put(3, &without("OLD"))], "item NEW"),
-        (vec![put(2, &with("NEW"))], "item NEW"),
+        (vec![put(2, &with("NEW"))], "item NEW or item OLD"),
         (vec![put(2, &with("NEW")), gone(3, "OLD")], "item NEW"),
         (vec![put(2, &with("NEW")), gone(3, "NEW")], "item OLD"),
         (vec![put(2, &without("OLD"))], "unknown"),
@@ -295,6 +302,7 @@ async fn operators_come_and_go() {
         pin_hash: "hash".to_owned(),
         role: Role::Cashier,
         card_hash: Some("card".to_owned()),
+        stores: Vec::new(),
     };
     let change = |version, deleted| Change { key: "7".to_owned(), version, deleted, body: to_body(&anna) };
     shop.keep(OPERATORS, vec![change(1, false)]).await;

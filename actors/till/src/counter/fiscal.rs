@@ -38,7 +38,8 @@ pub(crate) fn document(receipt: &Receipt, operator: &str) -> Option<FiscalReceip
             name: line.name.clone(),
             quantity: line.quantity,
             unit: line.traits.unit,
-            price: line.price,
+            // Devices take two decimals. The amount is exact, and drivers fit the price to it.
+            price: line.price.rounded(),
             amount: line.amount,
             vat: line.vat_rate,
         })

@@ -54,6 +54,7 @@ impl Words {
             TenderKind::Cash => ["Cash", "Наличные", "Готівка"],
             TenderKind::Card => ["Card", "Карта", "Картка"],
             TenderKind::Gift => ["Gift card", "Подарочная карта", "Подарункова картка"],
+            TenderKind::Exchange => ["Exchange", "Зачёт при обмене", "Залік при обміні"],
             TenderKind::Credit => ["Credit", "В кредит", "У кредит"],
             TenderKind::Points => ["Points", "Баллы", "Бали"],
             TenderKind::Qr => ["QR payment", "Оплата по QR", "Оплата за QR"],

@@ -154,7 +154,7 @@ fn retail_s11_the_last_item_again() {
         counter.sell("1", "COFFEE").await;
         // the price of this receipt, whatever the head office does meanwhile.
         let mut coffee = counter.item("COFFEE").await;
-        coffee.price = money("400.00");
+        coffee.price = money("400.00").into();
         counter.put_item(&coffee).await;
         for _ in 0..3 {
             counter.give(TillCommand::RepeatLast).await;
@@ -174,7 +174,7 @@ fn a_price_check_sells_nothing() {
         counter.open_shift("0.00").await;
         let check = |data: &str| TillCommand::CheckPrice { data: data.to_owned() };
         let shown = counter.give(check("4600000000039")).await.item.expect("an item");
-        assert_eq!((shown.code.0.as_str(), shown.price), ("COFFEE", money("349.00")));
+        assert_eq!((shown.code.0.as_str(), shown.price), ("COFFEE", money("349.00").into()));
         assert_eq!(counter.give(check("2400456356122")).await.item.expect("a label").price, money("356.12"));
         assert_eq!(counter.refused(check("4600000000038")).await, "bad_check_digit");
         assert_eq!(counter.refused(check("nothing")).await, "unknown_code");

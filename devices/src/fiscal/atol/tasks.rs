@@ -163,17 +163,20 @@ pub(crate) fn taxation(system: TaxSystem) -> &'static str {
     }
 }
 
+/// The name of each VAT rate in a task.
+pub(super) const TAXES: [(VatRate, &str); 7] = [
+    (VatRate::None, "none"),
+    (VatRate::percent(0), "vat0"),
+    (VatRate::percent(5), "vat5"),
+    (VatRate::percent(7), "vat7"),
+    (VatRate::percent(10), "vat10"),
+    (VatRate::percent(20), "vat20"),
+    (VatRate::percent(22), "vat22"),
+];
+
 fn tax(rate: VatRate) -> Result<&'static str, FiscalError> {
-    Ok(match rate {
-        VatRate::None => "none",
-        VatRate::Percent { hundredths: 0 } => "vat0",
-        VatRate::Percent { hundredths: 500 } => "vat5",
-        VatRate::Percent { hundredths: 700 } => "vat7",
-        VatRate::Percent { hundredths: 1000 } => "vat10",
-        VatRate::Percent { hundredths: 2000 } => "vat20",
-        VatRate::Percent { hundredths: 2200 } => "vat22",
-        other => return Err(FiscalError::Protocol { what: format!("the device has no tax of {other} %") }),
-    })
+    let name = TAXES.into_iter().find_map(|(known, name)| (known == rate).then_some(name));
+    name.ok_or_else(|| FiscalError::Protocol { what: format!("the device has no tax of {rate} %") })
 }
 
 fn put_operator(operator: &str, task: &mut Value) {

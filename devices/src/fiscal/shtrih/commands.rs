@@ -174,16 +174,19 @@ const GROUP_7_PERCENT: u8 = 130;
 /// The tax group of a line: one bit each, except for the newer rates. The base rate is one group: a device switches it
 /// from 20 to 22 % by itself on the day the law takes effect, as long as its table 17 has 1 in field 71, which is the
 /// factory setting.
+pub(super) const GROUP_BY_RATE: [(VatRate, u8); 7] = [
+    (VatRate::None, 8),
+    (VatRate::percent(0), 4),
+    (VatRate::percent(5), GROUP_5_PERCENT),
+    (VatRate::percent(7), GROUP_7_PERCENT),
+    (VatRate::percent(10), 2),
+    (VatRate::percent(20), 1),
+    (VatRate::percent(22), 1),
+];
+
 fn tax_group(rate: VatRate) -> Result<u8, FiscalError> {
-    match rate {
-        VatRate::Percent { hundredths: 2000 | 2200 } => Ok(1),
-        VatRate::Percent { hundredths: 1000 } => Ok(2),
-        VatRate::Percent { hundredths: 0 } => Ok(4),
-        VatRate::None => Ok(8),
-        VatRate::Percent { hundredths: 500 } => Ok(GROUP_5_PERCENT),
-        VatRate::Percent { hundredths: 700 } => Ok(GROUP_7_PERCENT),
-        other => Err(FiscalError::Protocol { what: format!("the device has no tax group of {other} %") }),
-    }
+    let group = GROUP_BY_RATE.into_iter().find_map(|(known, group)| (known == rate).then_some(group));
+    group.ok_or_else(|| FiscalError::Protocol { what: format!("the device has no tax group of {rate} %") })
 }
 
 pub(crate) fn put_kind(kind: FiscalKind, body: &mut Vec<u8>) {

@@ -32,8 +32,15 @@ pub fn fields(words: &Words, section: &str) -> Vec<Field> {
             field("round_to", Kind::Amount),
             field("round", one_of(&["down", "up", "nearest"])),
             field("blind_count", Kind::Flag),
-            field("difference_max", Kind::Amount),
+            field("difference_max", Kind::Limit),
             field("denominations", Kind::Amounts),
+        ],
+        "limits" => vec![
+            field("change_max", Kind::Limit),
+            field("weight_max", Kind::Text),
+            field("quantity_max", Kind::Text),
+            field("price_max", Kind::Limit),
+            field("cash_movement_max", Kind::Limit),
         ],
         "sale" => vec![
             field("parked_keep_prices", Kind::Flag),
@@ -44,6 +51,7 @@ pub fn fields(words: &Words, section: &str) -> Vec<Field> {
             field("price_vat", one_of(&["included", "added"])),
             field("vat_rounding", one_of(&["line", "group"])),
             field("default_vat", Kind::Text),
+            field("device_rates", Kind::Texts).optional(),
         ],
         "quick_keys" => vec![field("keys", rows([("item", "quick-keys-item"), ("label", "quick-keys-label")]))],
         "bindings" => vec![field("bindings", rows([("key", "bindings-key"), ("action", "bindings-action")]))],
@@ -62,8 +70,8 @@ fn role(words: &Words, role: &str) -> Vec<Field> {
     let fields = [
         ("rights", Kind::Words(choices(words, Right::ALL.map(Right::name)))),
         ("discount_hundredths_max", Kind::Percent),
-        ("voids_max", Kind::Amount),
-        ("returns_without_receipt_max", Kind::Amount),
+        ("voids_max", Kind::Limit),
+        ("returns_without_receipt_max", Kind::Limit),
     ];
     let of_role = |(name, kind)| {
         let mut field = field(words, "roles", name, kind);
@@ -98,7 +106,7 @@ pub fn to_form(section: &str, value: &Value) -> Value {
 }
 
 /// Convert form values to the section's JSON. The error is a translated message.
-pub fn from_form(words: &Words, section: &str, form: Map<String, Value>) -> Result<Value, String> {
+pub fn from_form(words: &Words, section: &str, mut form: Map<String, Value>) -> Result<Value, String> {
     match section {
         // A role equal to its built-in default is not stored, so it gains the rights that later versions add.
         "roles" => {
@@ -132,13 +140,29 @@ pub fn from_form(words: &Words, section: &str, form: Map<String, Value>) -> Resu
             serde_json::from_str(text)
                 .map_err(|error| words.with("section-bad-json", [("why", error.to_string().into())]))
         }
-        "tax" => {
-            let rate = form.get("default_vat").and_then(Value::as_str).unwrap_or_default();
-            import::read(item::Kind::Vat, rate, false).map_err(|mistake| explain(words, &mistake))?;
+        "tax" | "limits" => {
+            form.retain(|_, value| !value.is_null() && *value != json!([]));
+            for (name, value) in &mut form {
+                match name.as_str() {
+                    "default_vat" | "device_rates" => normalise(words, item::Kind::Vat, value)?,
+                    "weight_max" | "quantity_max" => normalise(words, item::Kind::Weight, value)?,
+                    _ => {}
+                }
+            }
             Ok(Value::Object(form))
         }
         _ => Ok(Value::Object(form)),
     }
+}
+
+/// Rewrites a typed rate or weight ("5,5") as the section's JSON has it.
+fn normalise(words: &Words, kind: item::Kind, value: &mut Value) -> Result<(), String> {
+    match value {
+        Value::String(text) => *value = import::read(kind, text, true).map_err(|mistake| explain(words, &mistake))?,
+        Value::Array(values) => values.iter_mut().try_for_each(|value| normalise(words, kind, value))?,
+        _ => {}
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -46,7 +46,7 @@ fn items() -> Vec<Item> {
     let weighed =
         |code: &str, plu, price: &str| Item { plu: Some(plu), unit: Unit::Kilogram, ..item(code, price, "10") };
     let now = time("2026-03-02T10:00:00+03:00");
-    let past = |price: &str, days| PastPrice { price: money(price), until: now - TimeDelta::days(days) };
+    let past = |price: &str, days| PastPrice { price: money(price).into(), until: now - TimeDelta::days(days) };
     vec![
         coded("MILK", "4600000000015", "89.90", "10"),
         coded("BREAD", "4600000000022", "45.50", "10"),
@@ -84,7 +84,14 @@ fn item(code: &str, price: &str, vat: &str) -> Item {
 
 fn person(who: &str, name: &str, pin: &str, role: Role, card: Option<&str>) -> Operator {
     let card_hash = card.map(|card| Sha256::digest(card.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect());
-    Operator { number: number(who), name: name.to_owned(), pin_hash: pin_hash(pin), role, card_hash }
+    Operator {
+        number: number(who),
+        name: name.to_owned(),
+        pin_hash: pin_hash(pin),
+        role,
+        card_hash,
+        stores: Vec::new(),
+    }
 }
 
 /// Cheap to check: these PINs protect nothing.

@@ -1,0 +1,84 @@
+//! Keeps goods off a receipt if the fiscal device lacks their VAT rate, and tells the head office.
+//!
+//! Every commit that adds a line is checked, so no command or participant can add one unchecked. The receipt is checked
+//! again before each payment, because the device or the settings may have changed since.
+
+use std::collections::BTreeSet;
+
+use domain::ids::ItemCode;
+use domain::receipt::{Event, Line, Receipt};
+use domain::refusal::Refusal;
+use domain::vat::VatRate;
+use messages::v1::document::AuditKind;
+use messages::v1::settings::TaxRules;
+use messages::v1::till::TillError;
+
+use crate::books::{Books, refused};
+use crate::desk::Record;
+use crate::store::Changes;
+
+/// How many reports are remembered. When the limit is reached, items are reported again.
+const REPORTED_MAX: usize = 1_000;
+
+#[derive(Default)]
+pub(crate) struct VatRates {
+    /// The rates that the device's protocol has; `None`: any.
+    pub(crate) of_driver: Option<Vec<VatRate>>,
+    /// Shift, item and rate that the head office was told about since the till started.
+    reported: BTreeSet<(u32, ItemCode, VatRate)>,
+}
+
+impl Books {
+    fn has_vat_rate(&self, rate: VatRate) -> bool {
+        let tax = self.section::<TaxRules>();
+        // Gift cards and change in points carry no VAT, and must not depend on somebody listing that.
+        let listed = rate == VatRate::None || tax.device_rates.is_empty() || tax.device_rates.contains(&rate);
+        listed && self.vat_rates.of_driver.as_ref().is_none_or(|rates| rates.contains(&rate))
+    }
+
+    /// Refuses with `vat_rate_missing` if the device lacks `rate`, and commits a record of the refusal.
+    pub(crate) async fn require_vat_rate(
+        &mut self,
+        code: &ItemCode,
+        name: &str,
+        rate: VatRate,
+    ) -> Result<(), TillError> {
+        if self.has_vat_rate(rate) {
+            return Ok(());
+        }
+        let refusal = Refusal::VatRateMissing { name: name.to_owned(), rate };
+        let report = (self.desk().last_shift, code.clone(), rate);
+        let note = self.audit(AuditKind::VatRateMissing, code.0.clone(), rate.to_string());
+        let note = note.filter(|_| !self.vat_rates.reported.contains(&report));
+        let rejected = Record::InputRejected { data: code.0.clone(), code: refusal.code().to_owned() };
+        // Boxed because every commit comes back here.
+        Box::pin(self.commit(Changes::of(vec![rejected]).noting(note))).await?;
+        if self.vat_rates.reported.len() >= REPORTED_MAX {
+            self.vat_rates.reported.clear();
+        }
+        self.vat_rates.reported.insert(report);
+        Err(refused(refusal))
+    }
+
+    /// Checks the lines that `records` add.
+    pub(crate) async fn require_vat_rates_of(&mut self, records: &[Record]) -> Result<(), TillError> {
+        let mut added = records.iter().flat_map(|record| match record.event() {
+            Some(Event::LinesAdded { lines }) => lines.as_slice(),
+            _ => &[],
+        });
+        let Some(line) = added.find(|line| self.cannot_register(line)) else { return Ok(()) };
+        self.require_vat_rate(&line.code, &line.name, line.vat_rate).await
+    }
+
+    /// Checks the lines of the open receipt.
+    pub(crate) async fn require_vat_rates_to_pay(&mut self) -> Result<(), TillError> {
+        let line = self.receipt().into_iter().flat_map(Receipt::live_lines).find(|line| self.cannot_register(line));
+        let Some(line) = line.cloned() else { return Ok(()) };
+        self.require_vat_rate(&line.code, &line.name, line.vat_rate).await
+    }
+
+    /// A line that costs nothing is never sent to the device.
+    fn cannot_register(&self, line: &Line) -> bool {
+        line.amount.is_positive() && !self.has_vat_rate(line.vat_rate)
+    }
+}
