@@ -5,6 +5,7 @@
 //! A failure names its seed; `OPENSTORE_SHIFTS_SEED` runs that one alone.
 
 mod accounts;
+mod money;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

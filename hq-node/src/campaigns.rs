@@ -1,14 +1,16 @@
-//! What the root must know about the published programmes: how much each campaign may give in total, and which rules
-//! limit what one customer gets.
+//! What the root must know about the published loyalty settings: how much each campaign may give in total, which
+//! rules limit what one customer gets, which points a purchase keeps alive, and the rules of gift cards.
 //!
 //! A published budget takes precedence over one that an administrator sets. Programmes of single stores are ignored.
 
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
-use domain::loyalty::{Programme, programme_on};
+use domain::loyalty::{Expiry, Programme, programme_on};
+use messages::v1::settings::Loyalty;
 use processing::machine::given::Limited;
 use processing::machine::root::Root;
+use processing::machine::root::terms::{PAID_FOR, Terms};
 
 /// The campaigns of one programme.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,9 +38,24 @@ pub fn campaigns(programmes: &[Programme], day: NaiveDate) -> BTreeMap<u32, Camp
     all
 }
 
-/// Tell the root what it does not know yet.
-pub fn tell(root: &mut Root, all: &BTreeMap<u32, Campaigns>) {
-    for (asset, of) in all {
+/// By campaign: for how many days after the customer's last purchase its points can be spent.
+fn activity_days(programme: &Programme) -> BTreeMap<u32, u32> {
+    let rules = programme.earn.iter().map(|rule| (rule.campaign, rule.expiry.as_ref().unwrap_or(&programme.expiry)));
+    let days = |(campaign, expiry): (u32, &Expiry)| match expiry {
+        Expiry::AfterActivityDays(days) => Some((campaign, *days)),
+        _ => None,
+    };
+    rules.chain([(PAID_FOR, &programme.expiry)]).filter_map(days).collect()
+}
+
+/// Tell the root what it does not know yet. `loyalty` is `None` if the chain has no such settings.
+pub fn tell(root: &mut Root, loyalty: Option<&Loyalty>, day: NaiveDate) {
+    let programmes = loyalty.map_or(&[][..], |loyalty| &loyalty.programmes);
+    let all = campaigns(programmes, day);
+    let today = all.keys().filter_map(|asset| programme_on(programmes, *asset, day));
+    let days = today.map(|programme| (programme.asset, activity_days(programme))).filter(|(_, days)| !days.is_empty());
+    root.set_terms(Terms { gift: loyalty.map(|loyalty| loyalty.gift.clone()), activity_days: days.collect() });
+    for (asset, of) in &all {
         root.set_limited(*asset, of.limited.clone());
         for (campaign, budget) in &of.budgets {
             if root.budget_of(*asset, *campaign) != Some(*budget) {

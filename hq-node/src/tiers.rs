@@ -7,7 +7,7 @@
 //! again.
 //! Must never: change a tier by anything but the documents.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use backoffice::customers::{self, MONEY};
 use backoffice::today;
 use chrono::{FixedOffset, NaiveDate};
 use dataserver::{browse, sections};
-use domain::loyalty::{Programme, TierBasis, TierNow, Tiers, programme_on, tier};
+use domain::loyalty::{Programme, TierBasis, TierNow, Tiers, phone, programme_on, tier};
 use domain::money::Money;
 use link::bell::Bell;
 use messages::v1::settings::{Loyalty, Section};
@@ -31,7 +31,7 @@ use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr};
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::campaigns::{self, campaigns};
+use crate::campaigns;
 
 /// Checked even if nothing was committed, so that a new day begins also when nobody sells.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
@@ -84,16 +84,16 @@ pub struct TiersToday {
     pub day: NaiveDate,
 }
 
-/// All versions of the chain's programmes.
-async fn published(database: &DatabaseConnection) -> Result<Vec<Programme>, TierError> {
+/// The chain's loyalty settings, if it has any.
+pub async fn published(database: &DatabaseConnection) -> Result<Option<Loyalty>, TierError> {
     let section = sections::find(Loyalty::NAME).expect("it is one of the sections");
-    let Some(published) = browse::till_section(database, section, None).await? else { return Ok(Vec::new()) };
-    Ok(serde_json::from_value::<Loyalty>(published)?.programmes)
+    let Some(published) = browse::till_section(database, section, None).await? else { return Ok(None) };
+    Ok(Some(serde_json::from_value(published)?))
 }
 
 /// None: no programme of the chain has tiers today.
 pub async fn tiers_of(database: &DatabaseConnection, day: NaiveDate) -> Result<Option<TiersToday>, TierError> {
-    Ok(tiers_among(&published(database).await?, day))
+    Ok(published(database).await?.and_then(|loyalty| tiers_among(&loyalty.programmes, day)))
 }
 
 fn tiers_among(programmes: &[Programme], day: NaiveDate) -> Option<TiersToday> {
@@ -115,16 +115,20 @@ pub async fn tiers_now(
     customers: &[Customer],
 ) -> Result<Vec<TierNow>, DbErr> {
     let from = today.day - chrono::Days::new(u64::from(today.tiers.history_days()));
-    let owners: BTreeMap<&str, usize> = customers
-        .iter()
-        .enumerate()
-        .flat_map(|(at, customer)| customer.cards.iter().map(move |card| (card.number.as_str(), at)))
-        .collect();
-    let numbers = owners.keys().map(|number| (*number).to_owned()).collect();
+    // Receipts carry a phone number as the cashier typed it.
+    let mut owners: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
+    for (at, customer) in customers.iter().enumerate() {
+        for number in customer.cards.iter().flat_map(|card| phone::spellings(&card.number)) {
+            owners.entry(number).or_default().insert(at);
+        }
+    }
+    let numbers: Vec<String> = owners.keys().cloned().collect();
     let mut histories: Vec<Vec<(NaiveDate, Money)>> = vec![Vec::new(); customers.len()];
-    for sum in customers::by_day(database, numbers, today.asset, from).await? {
-        if let Some(at) = owners.get(sum.number.as_str()) {
-            histories[*at].push((sum.business_day, sum.money()));
+    for numbers in numbers.chunks(AT_ONCE) {
+        for sum in customers::by_day(database, numbers.to_vec(), today.asset, from).await? {
+            for at in owners.get(&sum.number).into_iter().flatten() {
+                histories[*at].push((sum.business_day, sum.money()));
+            }
         }
     }
     Ok(histories.iter().map(|history| tier(&today.tiers, history, today.day, None)).collect())
@@ -185,10 +189,10 @@ impl TierWatch {
             self.ports.see_last_zone().await?;
             self.zone_of = Some(hour);
         }
-        let programmes = published(&self.ports.database.reader).await?;
-        let campaigns = campaigns(&programmes, day);
-        self.ports.accounts.ask(Vec::new(), move |root, _| campaigns::tell(root, &campaigns)).await?;
-        let Some(today) = tiers_among(&programmes, day) else { return Ok(()) };
+        let loyalty = published(&self.ports.database.reader).await?;
+        let today = loyalty.as_ref().and_then(|loyalty| tiers_among(&loyalty.programmes, day));
+        self.ports.accounts.ask(Vec::new(), move |root, _| campaigns::tell(root, loyalty.as_ref(), day)).await?;
+        let Some(today) = today else { return Ok(()) };
         if self.done.as_ref() != Some(&today) {
             self.all(&today).await?;
             self.state.send_modify(|state| state.done = Some(day));

@@ -1,6 +1,11 @@
 //! Customer accounts through the whole chain: points and gift cards at tills, rights at stores, one book at the head
 //! office.
 
+mod gift;
+mod phones;
+mod points;
+mod steps;
+
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 

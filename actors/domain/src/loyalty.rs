@@ -17,6 +17,7 @@ mod earn;
 mod expiry;
 pub mod gift;
 pub mod limits;
+pub mod phone;
 mod returned;
 mod tiers;
 
@@ -48,7 +49,7 @@ pub struct Programme {
     /// The last business day; none: until a later version begins.
     #[serde(default)]
     pub until: Option<NaiveDate>,
-    /// Decimals of points that are shown and given: 0 to 2.
+    /// Decimals of points that are given: 0 to 2.
     #[serde(default)]
     pub decimals: u32,
     #[serde(default)]
@@ -179,18 +180,6 @@ impl Programme {
     /// The smallest fraction of a point that is given, in minor units.
     fn unit_minor(&self) -> i128 {
         10_i128.pow(crate::money::MONEY_SCALE.saturating_sub(self.decimals))
-    }
-
-    /// `points` as the customer sees them: with the programme's decimals, rounded down.
-    pub fn shown(&self, points: Money) -> String {
-        let decimals = usize::try_from(self.decimals).unwrap_or(usize::MAX);
-        let whole = points.to_string();
-        let (units, parts) = whole.split_once('.').unwrap_or((&whole, ""));
-        match parts.get(..decimals) {
-            Some("") => units.to_owned(),
-            Some(parts) => format!("{units}.{parts}"),
-            None => whole,
-        }
     }
 
     /// How much of `change` a customer may take in points, and how many points that is.

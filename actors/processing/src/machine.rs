@@ -25,7 +25,7 @@ use std::collections::BTreeSet;
 pub use book::{Book, Changes};
 use chrono::{Datelike, NaiveDate};
 use domain::ledger::OperationId;
-use domain::ledger::transfer::{Day, Moment, Slice};
+use domain::ledger::transfer::{Day, Moment, NEVER, Slice};
 
 use crate::store::{Row, StoreError};
 
@@ -86,6 +86,11 @@ const EPOCH_DAYS_FROM_CE: i32 = 719_163;
 
 pub fn date_of(day: Day) -> Option<NaiveDate> {
     NaiveDate::from_num_days_from_ce_opt(day.checked_add(EPOCH_DAYS_FROM_CE)?)
+}
+
+/// A last day as a date; `None` for [`NEVER`].
+pub(crate) fn last_date(day: Day) -> Option<NaiveDate> {
+    (day != NEVER).then(|| date_of(day)).flatten()
 }
 
 /// Take slices of lots in order, up to `amount`.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use domain::ledger::TransferId;
+use domain::ledger::{OperationId, TransferCode, TransferId};
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{ACCOUNTS_SYNC, Answer, RequestError};
@@ -15,8 +15,9 @@ use tokio::sync::{Semaphore, watch};
 
 use crate::keeper::{Door, DoorError};
 use crate::line::{Line, NEWS_WITHIN};
-use crate::machine::log::{Document, Entry, Told};
+use crate::machine::log::{Act, Document, Entry, Told};
 use crate::machine::root::{Out, PeerStanding, Root};
+use crate::machine::subordinate::MOVED;
 use crate::machine::wire::{Answered, Envelope, Reply, Say, ToRoot};
 use crate::pipe;
 use crate::store::StoreError;
@@ -107,7 +108,14 @@ fn is_no_news(reply: &Reply) -> bool {
 fn ids_of(message: &ToRoot) -> Vec<TransferId> {
     let documents = |entries: &[Entry]| {
         let read = entries.iter().filter_map(|entry| entry.read::<Document>().ok());
-        read.flat_map(|document| (1..=6).map(move |line| document.operation.line(line))).collect::<Vec<_>>()
+        let ids = |document: Document| {
+            let accrual = match &document.act {
+                Act::Move(back) if back.code == TransferCode::Clawback => Some(OperationId(back.reference).line(MOVED)),
+                _ => None,
+            };
+            (1..=6).map(move |line| document.operation.line(line)).chain(accrual)
+        };
+        read.flat_map(ids).collect::<Vec<_>>()
     };
     match &message.say {
         Say::Push { up, .. } => documents(up),

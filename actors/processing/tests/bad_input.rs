@@ -182,6 +182,7 @@ fn asked() -> Authorise {
         operator: OperatorNumber("1".to_owned()),
         business_day: NaiveDate::from_ymd_opt(2024, 10, 4).expect("a day"),
         timeout_s: 0,
+        once: false,
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! `identify` looks the customer up while goods are scanned; `authorise` requests an amount and waits briefly for the
 //! answer; `release` releases unused holds, retrying until the store confirms; `witness` reports the operations of
-//! closed receipts, so that a store can rebuild lost books; `points` applies the loyalty rules to one receipt.
+//! closed receipts, so that a store can rebuild lost books; `points` and `gift` apply the rules to one receipt.
 //!
 //! If the answer to an authorisation is lost, the till does not guess: it releases the hold, and the cashier takes
 //! another payment.
@@ -14,7 +14,6 @@ use std::time::Duration;
 use actix::Message;
 use domain::loyalty::{self, Programme};
 use link::requests::AskAbove;
-use messages::v1::accounts::Identified;
 use messages::v1::settings::Loyalty;
 use runtime::actor::Scope;
 use runtime::reference::ActorRef;
@@ -24,6 +23,7 @@ use crate::till::Till;
 
 mod authorise;
 mod change;
+mod gift;
 mod identify;
 mod limits;
 mod points;
@@ -31,6 +31,7 @@ mod release;
 mod settles;
 mod witness;
 
+pub(crate) use gift::{check_load, check_loads};
 pub(crate) use identify::{CustomerAnswered, customer_digits};
 pub(crate) use limits::{permit_given, permit_given_by};
 pub(crate) use release::Released;
@@ -57,12 +58,12 @@ pub(crate) struct LookAtAccounts;
 /// What the till knows about customer accounts, and the state of its background requests.
 #[derive(Default)]
 pub(crate) struct Accounts {
-    /// The number that was looked up, and the store's answer.
-    customer: Option<(String, Identified)>,
+    /// The last answer about a customer. It holds for one receipt, which changes the balances.
+    customer: Option<CustomerAnswered>,
     /// `None` in training, where nothing is sent.
     scope: Option<Scope<Till>>,
-    /// The number that is being looked up.
-    identifying: Rc<RefCell<Option<String>>>,
+    /// The receipt's sequence and the number that is being looked up for it.
+    identifying: Rc<RefCell<Option<(u64, String)>>>,
     releasing: Rc<Cell<bool>>,
     witness: Witness,
 }

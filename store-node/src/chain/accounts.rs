@@ -5,6 +5,7 @@ use domain::ledger::transfer::LotTerms;
 use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
 use domain::tender::Wallet;
+use hq_node::{campaigns, tiers};
 use processing::machine::customer::{Card, CardState, Customer, Held, kind_of};
 use processing::machine::derived;
 use processing::machine::root::{Asked, AskedFor, Root};
@@ -62,21 +63,22 @@ impl Chain {
 
     /// Do one step of the root's time-dependent work on accounts. True: there is more to do.
     pub(super) async fn accounts_turn(&self) -> anyhow::Result<bool> {
-        match self.hq() {
-            Ok(hq) => Ok(hq.accounts().ask(Vec::new(), Root::tick).await.unwrap_or(false)),
-            Err(_) => Ok(false),
-        }
+        let Ok(hq) = self.hq() else { return Ok(false) };
+        // The head office looks at the settings every few seconds, and a script does not wait that long.
+        let (loyalty, day) = (tiers::published(&hq.database().reader).await?, self.clock().now().date_naive());
+        let turn = move |root: &mut Root, now| {
+            campaigns::tell(root, loyalty.as_ref(), day);
+            root.tick(now)
+        };
+        Ok(hq.accounts().ask(Vec::new(), turn).await.unwrap_or(false))
     }
 
-    /// Whether a store's centre has read all receipts of the store and, while its line is up, the root has everything
-    /// too.
+    /// Whether a store's centre has read all receipts of the store and, while its line is up, it and the root have
+    /// everything of each other.
     pub(super) async fn accounts_agree(&self, store: &StoreId, line_up: bool) -> anyhow::Result<bool> {
         let node = self.store(store)?;
-        let Ok(standing) = node.accounts.ask(Vec::new(), |store, _| store.standing()).await else { return Ok(false) };
-        if line_up && (!standing.agreed || standing.unsent > 0 || standing.waiting > 0) {
-            return Ok(false);
-        }
-        if standing.node == 0 {
+        let Ok(me) = node.accounts.ask(Vec::new(), |store, _| store.me()).await else { return Ok(false) };
+        if me == 0 {
             // The root has never answered, so nothing can have been done here.
             return Ok(!line_up);
         }
@@ -88,6 +90,24 @@ impl Chain {
             let (till, last): (i64, i64) = (row.try_get("", "till")?, row.try_get("", "last")?);
             let till = u32::try_from(till)?;
             if node.accounts.ask(Vec::new(), move |store, _| store.fed(till)).await? < last {
+                return Ok(false);
+            }
+        }
+        if !line_up {
+            return Ok(true);
+        }
+        let standing = node.accounts.ask(Vec::new(), |store, _| store.standing()).await?;
+        if !standing.agreed || standing.unsent > 0 || standing.waiting > 0 {
+            return Ok(false);
+        }
+        let is_last = self.stores.iter().rfind(|(_, place)| place.line_up).is_some_and(|(last, _)| last == store);
+        let (Ok(hq), true) = (self.hq(), is_last) else { return Ok(true) };
+        let Ok(peers) = hq.accounts().ask(Vec::new(), |root, _| root.peers()).await else { return Ok(false) };
+        // With the last store, check all: its documents may have made the root recall a right from an earlier one.
+        for (other, _) in self.stores.iter().filter(|(_, place)| place.line_up) {
+            let here = self.store(other)?.accounts.ask(Vec::new(), |store, _| store.standing()).await?;
+            let ends = (here.up_next, here.down_next);
+            if peers.iter().any(|peer| peer.store == here.node && (peer.up_next, peer.down_next) != ends) {
                 return Ok(false);
             }
         }

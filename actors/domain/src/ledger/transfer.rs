@@ -43,6 +43,8 @@ pub enum TransferCode {
     Welcome = 305,
     Referral = 306,
     Accrue = 307,
+    /// Lots leave a wallet and come back with a later last day.
+    Renew = 308,
     Burn = 310,
     LeaseGrant = 400,
     LeaseReturn = 401,

@@ -3,8 +3,10 @@
 //! GIFT-1 Numbers cannot be guessed: with [`CARDS_MAX`] cards issued, fewer than one in 2^40 well-formed numbers is a
 //! card.
 
+use chrono::NaiveDate;
 use serde::{Deserialize, Serialize};
 
+use super::days_after;
 use crate::money::Money;
 
 /// Most cards of a chain: more would need a longer number.
@@ -18,7 +20,7 @@ const RANDOM_DIGITS: usize = 20;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct GiftRules {
-    /// First digits of the chain's card numbers; empty: no cards are sold.
+    /// First digits of the chain's card numbers; empty: cards with any number are sold.
     pub prefix: String,
     /// Days after the sale during which a card can be redeemed; none: for ever.
     pub valid_days: Option<u32>,
@@ -43,6 +45,67 @@ impl Default for GiftRules {
             balance_max: Money::from_minor(1_500_000),
             remainder_to_breakage: false,
         }
+    }
+}
+
+/// A gift card that has been loaded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct GiftCard {
+    pub balance: Money,
+    /// The last day on which it can be redeemed; none: for ever.
+    pub valid_until: Option<NaiveDate>,
+}
+
+/// The rule that a load breaks. The serialised names are codes that screens and scripts rely on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, thiserror::Error)]
+pub enum GiftRefusal {
+    #[error("this gift card is already sold and cannot be loaded again")]
+    #[serde(rename = "gift_card_sold")]
+    Sold,
+    #[error("this gift card has expired")]
+    #[serde(rename = "gift_card_expired")]
+    Expired,
+    #[error("a gift card is loaded with at least {min}")]
+    #[serde(rename = "gift_load_too_small")]
+    LoadTooSmall { min: Money },
+    #[error("a gift card may hold at most {max}")]
+    #[serde(rename = "gift_balance_too_high")]
+    BalanceTooHigh { max: Money },
+}
+
+impl GiftRefusal {
+    /// The limit that the sentence names.
+    pub fn limit(&self) -> Option<Money> {
+        match *self {
+            GiftRefusal::LoadTooSmall { min: limit } | GiftRefusal::BalanceTooHigh { max: limit } => Some(limit),
+            GiftRefusal::Sold | GiftRefusal::Expired => None,
+        }
+    }
+}
+
+impl GiftRules {
+    /// The card after `amount` is loaded on `day`, or the rule that forbids it. `card` is `None` for a new card.
+    pub fn load(&self, card: Option<GiftCard>, amount: Money, day: NaiveDate) -> Result<GiftCard, GiftRefusal> {
+        let full_term = self.valid_days.map(|days| days_after(day, days));
+        let valid_until = match card {
+            None => full_term,
+            Some(_) if !self.reload => return Err(GiftRefusal::Sold),
+            // A renewal never shortens the term that the card was sold with.
+            Some(card) if self.reload_renews => card.valid_until.zip(full_term).map(|(old, new)| old.max(new)),
+            Some(card) => card.valid_until,
+        };
+        if valid_until.is_some_and(|last| last < day) {
+            return Err(GiftRefusal::Expired);
+        }
+        if amount < self.load_min {
+            return Err(GiftRefusal::LoadTooSmall { min: self.load_min });
+        }
+        let valid = card.filter(|card| card.valid_until.is_none_or(|last| day <= last));
+        let before = valid.map_or(Money::ZERO, |card| card.balance);
+        if amount > self.balance_max - before {
+            return Err(GiftRefusal::BalanceTooHigh { max: self.balance_max });
+        }
+        Ok(GiftCard { balance: before + amount, valid_until })
     }
 }
 

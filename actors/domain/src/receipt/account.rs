@@ -51,6 +51,9 @@ pub struct Movement {
     /// True if the head office approved it at that moment; false if the store did so on its own.
     #[serde(default)]
     pub online: bool,
+    /// For a payment by gift card: the balance left on it, if the store said so.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub left: Option<Money>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -59,6 +62,7 @@ pub enum MovementKind {
     Spend,
     Earn,
     PutBack,
+    /// Points of returned goods, or the remainder of a gift card that can be redeemed only once.
     TakeBack,
     Load,
 }
@@ -112,6 +116,9 @@ pub struct Load {
     /// The points that the line's money buys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub points: Option<BoughtPoints>,
+    /// The last day on which a gift card can be redeemed; none: for ever.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub valid_until: Option<NaiveDate>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

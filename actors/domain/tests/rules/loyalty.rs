@@ -118,7 +118,7 @@ fn retail_s37_earn() {
     let lines = vec![line("A", "1000.00"), line("B", "234.56")];
     let parts = spread_burn(&programme.burn, &lines, money("200")).expect("200 of at most 370.36");
     let awards = earn(&programme, &burned(lines, &parts), &facts());
-    assert_eq!(programme.shown(sum(&awards)), "103");
+    assert_eq!(sum(&awards), money("103"));
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn refund(sold: &Sold, now: Quantity) -> Money {
         name: String::new(),
         quantity: sold.line.quantity,
         unit: Unit::Piece,
-        price: Money::ZERO,
+        price: Money::ZERO.into(),
         off: off::parts_of(sold.line.points, sold.line.points),
         amount: sold.line.amount,
         vat_rate: VatRate::percent(20),

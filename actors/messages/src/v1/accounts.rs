@@ -62,7 +62,7 @@ pub struct Customer {
 pub struct WalletState {
     pub wallet: Wallet,
     pub asset: u32,
-    /// The whole balance, as the root last reported it.
+    /// The whole balance, as the root last reported it, with what this store has done since.
     pub balance: Money,
     /// Not active yet.
     #[serde(default)]
@@ -78,6 +78,15 @@ pub struct WalletState {
     /// The last business day on which each campaign gave something.
     #[serde(default)]
     pub given: Vec<(u32, NaiveDate)>,
+    /// A debt that incoming points repay first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owed: Option<Money>,
+    /// A gift card has been loaded, even if nothing is left on it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub loaded: bool,
+    /// The last day of a gift card; none: for ever.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub valid_until: Option<NaiveDate>,
 }
 
 /// Authorise a debit. An approval holds the amount until the closed receipt captures it, it is released, or `timeout_s`
@@ -100,6 +109,9 @@ pub struct Authorise {
     pub business_day: NaiveDate,
     /// Zero: until it is captured or released.
     pub timeout_s: u32,
+    /// The card can be redeemed only once: decline if another receipt holds a part of it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub once: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,6 +133,9 @@ pub struct Approval {
     pub online: bool,
     /// What can still be spent here.
     pub here: Money,
+    /// For a gift card: its whole balance, less this amount and what other receipts hold at this store.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub left: Option<Money>,
     /// The position of the store's book: see [`TillOperations::mark`].
     #[serde(default)]
     pub mark: u64,
@@ -197,6 +212,9 @@ pub struct AccountOperation {
     /// The operation that this one undoes, wholly or in part.
     #[serde(default)]
     pub of: Option<Uuid>,
+    /// For the last payment by a gift card on the receipt: the balance left on it, if the store said so.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub left: Option<Money>,
 }
 
 /// A till's record of account operations, from which a store can rebuild lost books. Repeat: yes.

@@ -85,6 +85,7 @@ impl Store {
             amount: Money::from_minor(100),
             lots: vec![part],
             of: None,
+            left: None,
         };
         let settled = Settled {
             receipt: ReceiptId(operation),

@@ -129,6 +129,7 @@ fn question(n: u32, operation: u32) -> Authorise {
         operator: OperatorNumber("1".to_owned()),
         business_day: NaiveDate::default(),
         timeout_s: 0,
+        once: false,
     }
 }
 

@@ -36,7 +36,7 @@ pub mod space {
     pub const REQUEST: u16 = 11;
     /// By number: what a merge moved.
     pub const MERGE: u16 = 12;
-    /// By account: the balance that the root last reported.
+    /// By account: the whole balance, as far as this store knows.
     pub const TOLD: u16 = 14;
     /// By asset and campaign: its budget.
     pub const BUDGET: u16 = 15;
@@ -50,6 +50,10 @@ pub mod space {
     pub const GIVEN: u16 = 19;
     /// By programme: which of its rules have a limit.
     pub const LIMITED: u16 = 20;
+    /// The published rules of gift cards and of expiry.
+    pub const TERMS: u16 = 21;
+    /// By wallet: the last day of a gift card, or of points that purchases keep alive.
+    pub const VALIDITY: u16 = 22;
 }
 
 /// What one commit writes.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use domain::ledger::transfer::Day;
 use domain::ledger::{AccountId, AccountKind};
+use domain::loyalty::phone;
 use domain::tender::Wallet;
 use serde::{Deserialize, Serialize};
 
@@ -83,8 +84,10 @@ pub struct Held {
 }
 
 impl Customer {
+    /// The card or phone with this number, however it is typed.
     pub fn card(&self, number: &str) -> Option<&Card> {
-        self.cards.iter().find(|card| card.number == number)
+        let exact = self.cards.iter().find(|card| card.number == number);
+        exact.or_else(|| self.cards.iter().find(|card| phone::same(&card.number, number)))
     }
 
     pub fn account(&self, wallet: Wallet, asset: u32) -> AccountId {
@@ -106,6 +109,8 @@ impl Customer {
 pub(crate) struct People {
     pub(crate) by_owner: BTreeMap<u64, Customer>,
     pub(crate) by_number: BTreeMap<String, u64>,
+    /// The keys of `by_number` that may be phones, by [`phone::ending`].
+    phones: BTreeSet<(u32, String)>,
     /// For each customer, those merged into it.
     pub(crate) merged: BTreeMap<u64, BTreeSet<u64>>,
 }
@@ -129,6 +134,9 @@ impl People {
                 // Another customer may have the card by now.
                 if self.by_number.get(&card.number) == Some(&customer.owner) {
                     self.by_number.remove(&card.number);
+                    if let Some(key) = phone_key(&card.number) {
+                        self.phones.remove(&key);
+                    }
                 }
             }
         }
@@ -137,6 +145,7 @@ impl People {
             let taken = self.by_number.get(&card.number).is_some_and(|owner| owner & PROVISIONAL == 0);
             if !(by_store && taken) {
                 self.by_number.insert(card.number.clone(), customer.owner);
+                self.phones.extend(phone_key(&card.number));
             }
         }
         if let Some(into) = customer.forward {
@@ -157,10 +166,36 @@ impl People {
         owner
     }
 
-    /// The owner of a card or phone, following merges.
-    pub(crate) fn whose(&self, number: &str) -> Option<&Customer> {
-        self.get(self.resolve(*self.by_number.get(number)?))
+    /// The same wallet of the customer who survived all merges.
+    pub(crate) fn surviving(&self, wallet: AccountId) -> AccountId {
+        wallet.kind().map_or(wallet, |kind| AccountId::wallet(kind, wallet.asset(), self.resolve(wallet.owner())))
     }
+
+    /// The owner of a card or phone, following merges. A number that is stored exactly as typed comes first.
+    pub(crate) fn whose(&self, number: &str) -> Option<&Customer> {
+        let owner = self.by_number.get(number).copied().or_else(|| self.owner_in_other_form(number))?;
+        self.get(self.resolve(owner))
+    }
+
+    /// Stored numbers that are this one in another form, with their owners.
+    pub(crate) fn other_forms(&self, number: &str) -> Vec<(&String, u64)> {
+        let (Some(digits), Some(ending)) = (phone::digits(number), phone::ending(number)) else { return Vec::new() };
+        let alike = self.phones.range((ending, String::new())..(ending + 1, String::new())).map(|(_, stored)| stored);
+        let forms = alike.chain([&digits]).filter(|stored| *stored != number && phone::same(stored, number));
+        forms.filter_map(|form| self.by_number.get_key_value(form)).map(|(form, owner)| (form, *owner)).collect()
+    }
+
+    /// Of duplicates, the first one registered at the root. `None` if the number fits phones of several countries.
+    pub(crate) fn owner_in_other_form(&self, number: &str) -> Option<u64> {
+        let forms = self.other_forms(number);
+        let (first, owner) = forms.iter().min_by_key(|(_, owner)| *owner)?;
+        forms.iter().all(|(form, _)| phone::same(form, first)).then_some(*owner)
+    }
+}
+
+/// Plain card numbers are left out of the index of phones: a chain may have millions.
+fn phone_key(number: &str) -> Option<(u32, String)> {
+    if phone::is_plain_card(number) { None } else { Some((phone::ending(number)?, number.to_owned())) }
 }
 
 pub fn kind_of(wallet: Wallet) -> AccountKind {

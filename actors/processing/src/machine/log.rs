@@ -158,12 +158,18 @@ pub enum Told {
     },
     /// The customer's current record.
     Customer(Box<Customer>),
-    /// An account's balance, for display. For points it includes recent awards, for limited rules.
+    /// An account's whole balance, less debts. For points it includes recent awards, for limited rules.
     Balance {
         account: AccountId,
         balance: i64,
         #[serde(default, skip_serializing_if = "Given::is_empty")]
         given: Given,
+        /// How many of the store's documents the balance includes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        up_seen: Option<u64>,
+        /// The last day of a gift card that has been loaded.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        valid_until: Option<Day>,
     },
     /// Return the unused rights on this wallet, because they are needed elsewhere.
     Recall { account: AccountId },

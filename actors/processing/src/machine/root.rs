@@ -15,6 +15,7 @@ pub mod looks;
 pub mod merges;
 pub mod people;
 mod sync;
+pub mod terms;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -156,6 +157,9 @@ pub struct Root {
     arrivals: BTreeMap<AccountId, Vec<merges::Arrival>>,
     given: AllGiven,
     limited: BTreeMap<u32, Limited>,
+    terms: terms::Terms,
+    /// By wallet and campaign.
+    validity: BTreeMap<AccountId, BTreeMap<u32, terms::Validity>>,
     // Not persisted.
     /// Stores for which there is news since the last commit.
     rings: BTreeSet<NodeId>,
@@ -213,6 +217,8 @@ impl Machine for Root {
             space::ARRIVAL => self.arrivals.extend([(account()?, read(row)?)]),
             space::GIVEN => self.given.extend([(account()?, read(row)?)]),
             space::LIMITED => self.limited.extend([read::<(u32, Limited)>(row)?]),
+            space::TERMS => self.terms = read(row)?,
+            space::VALIDITY => self.validity.extend([(account()?, read(row)?)]),
             space::BUDGET => {
                 let (asset, campaign, budget): (u32, u32, i64) = read(row)?;
                 self.budgets.insert((asset, campaign), budget);

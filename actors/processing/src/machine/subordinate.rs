@@ -7,6 +7,7 @@
 //!
 //! Must never: spend without a right, write into its log before it knows where the log ends, or forget a document.
 
+mod balances;
 mod kept;
 mod leases;
 pub mod limits;
@@ -82,6 +83,9 @@ pub(crate) struct Meta {
     /// The end of the part of the up-log that the root has acknowledged.
     acked: End,
     next_waiting: u64,
+    /// Stored balances include this store's own movements.
+    #[serde(default)]
+    counts_balances: bool,
 }
 
 /// The state of a store, for operators and tests.
@@ -115,6 +119,8 @@ pub struct Subordinate {
     people: People,
     tills: BTreeSet<u32>,
     told: BTreeMap<AccountId, i64>,
+    /// Gift cards that have been loaded, with their last days.
+    gift_cards: BTreeMap<AccountId, Day>,
     given: AllGiven,
     limits: BTreeMap<Vec<u8>, i64>,
     waiting: BTreeMap<u64, Document>,
@@ -165,6 +171,7 @@ impl Machine for Subordinate {
             space::DOWN => load_entry(&mut self.down, read(row)?),
             space::TILL => self.tills.extend([number_of(row)? as u32]),
             space::TOLD => self.told.extend([(account()?, read(row)?)]),
+            space::VALIDITY => self.gift_cards.extend([(account()?, read(row)?)]),
             space::GIVEN => self.given.extend([(account()?, read(row)?)]),
             space::LIMIT => self.limits.extend([(row.key.clone(), read(row)?)]),
             space::WAITING => {
@@ -175,6 +182,13 @@ impl Machine for Subordinate {
             other => return Err(bad(format!("rows of space {other} are not a store's"))),
         }
         Ok(())
+    }
+
+    /// Books of earlier versions did not count the store's own credits in the balances.
+    fn loaded(&mut self) {
+        if !std::mem::replace(&mut self.meta.counts_balances, true) {
+            self.raise_balances_to_rights();
+        }
     }
 }
 

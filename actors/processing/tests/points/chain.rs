@@ -202,6 +202,7 @@ impl Chain {
             amount: Money::from_minor(amount),
             lots,
             of: None,
+            left: None,
         }
     }
 
@@ -219,6 +220,7 @@ impl Chain {
             operator: OperatorNumber("1".to_owned()),
             business_day: day(),
             timeout_s: 600,
+            once: false,
         }
     }
 

@@ -197,6 +197,7 @@ impl World {
             operator: OperatorNumber("7".to_owned()),
             business_day: self.business_day(till),
             timeout_s: 0,
+            once: false,
         });
         self.stats.operations += 1;
         let since_ms = self.at_ms;
@@ -364,6 +365,7 @@ impl World {
             amount: Money::from_minor(amount),
             lots,
             of,
+            left: None,
         };
         let settled = Arc::new(Settled {
             receipt: ReceiptId(operation),

@@ -9,6 +9,7 @@ use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
 use link::requests::AUTHORISE;
 use messages::v1::accounts::{Approval, Authorisation, Authorise, DeclineCode, Declined};
+use messages::v1::settings::Loyalty;
 use messages::v1::till::{Ask, Taken, TillError, TillReply};
 use uuid::Uuid;
 
@@ -160,6 +161,7 @@ async fn ask_for(books: &Books, asked: &AccountAsked, pin: Option<&str>) -> Opti
         operator: books.signed_on().ok()?.number.clone(),
         business_day: books.shift().ok()?.business_day,
         timeout_s: 0,
+        once: asked.wallet == Wallet::Gift && books.section::<Loyalty>().gift.remainder_to_breakage,
     };
     above::ask(books.above.as_ref(), AUTHORISE, &question, COUNTER_DEADLINE).await
 }
@@ -191,6 +193,7 @@ fn yes(asked: AccountAsked, approval: Approval) -> Yes {
         lots: approval.lots.clone(),
         of: None,
         online: approval.online,
+        left: approval.left,
     };
     Yes { movement, here: approval.here }
 }
@@ -204,6 +207,7 @@ fn played(asked: &AccountAsked) -> Approval {
         lots: Vec::new(),
         online: true,
         here: Money::ZERO,
+        left: None,
         mark: 0,
     }
 }
@@ -215,7 +219,7 @@ fn last_signs(number: &str) -> String {
 }
 
 /// The processing centre's decline as an error, with the available amount.
-fn declined(no: &Declined) -> TillError {
+pub(super) fn declined(no: &Declined) -> TillError {
     let mut text = no.code.to_string();
     if let Some(available) = no.available {
         text.push_str(&format!(": {available} can be taken"));

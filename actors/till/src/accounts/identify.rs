@@ -1,17 +1,22 @@
 //! Identifying the customer. The request runs in the background, so scanning continues meanwhile.
 
+use std::time::Duration;
+
 use actix::Message;
-use domain::loyalty::{self, Clawback};
+use domain::loyalty::phone;
 use domain::receipt::account::{KnownCustomer, PointsGiven};
 use domain::receipt::{Event, Input, Receipt};
 use domain::refusal::Refusal;
 use domain::tender::Wallet;
-use link::requests::IDENTIFY;
-use messages::v1::accounts::{Customer, Identified, IdentifyCustomer, WalletState};
-use messages::v1::receipt::{AwardedPoints, FoundReceipt};
-use messages::v1::settings::Loyalty;
+use link::requests::{AskAbove, IDENTIFY, TILL_OPERATIONS};
+use messages::v1::accounts::{
+    Customer, Identified, IdentifyCustomer, OperationsTaken, Settled, TillOperations, WalletState,
+};
+use messages::v1::receipt::FoundReceipt;
 use messages::v1::till::{TillError, TillReply};
+use runtime::reference::ActorRef;
 
+use super::witness::recent;
 use super::{Accounts, BACKGROUND_DEADLINE, COUNTER_DEADLINE};
 use crate::above::ask;
 use crate::books::{Books, refused};
@@ -27,8 +32,16 @@ const CUSTOMER_DIGITS: std::ops::RangeInclusive<usize> = 4..=20;
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "()")]
 pub(crate) struct CustomerAnswered {
-    pub(crate) number: String,
-    pub(crate) identified: Identified,
+    /// The receipt for which it was asked.
+    sequence: u64,
+    number: String,
+    identified: Identified,
+}
+
+impl CustomerAnswered {
+    fn is_for_open_receipt(&self, books: &Books) -> bool {
+        self.sequence == sequence(books) && books.receipt().and_then(Receipt::customer) == Some(&self.number)
+    }
 }
 
 impl Accounts {
@@ -52,20 +65,21 @@ impl Accounts {
         let Some(number) = books.receipt().and_then(Receipt::customer).map(str::to_owned) else { return };
         let Some((scope, above)) = self.beside(books) else { return };
         let asking = self.identifying.clone();
-        if asking.borrow().as_ref() == Some(&number) {
+        let asked = (sequence(books), number.clone());
+        if asking.replace(Some(asked.clone())).as_ref() == Some(&asked) {
             return;
         }
-        asking.replace(Some(number.clone()));
+        let unreported = recent(books, self.witness.told);
         let receipt = books.receipt().map(|receipt| receipt.opening().uid);
         let question = IdentifyCustomer { number: number.clone(), receipt };
         let me = scope.me::<CustomerAnswered>();
         scope.spawn(async move {
-            let identified = ask(Some(&above), IDENTIFY, &question, BACKGROUND_DEADLINE).await;
-            if asking.borrow().as_ref() == Some(&number) {
+            let identified = look_up(Some(&above), unreported.await, &question, BACKGROUND_DEADLINE).await;
+            if asking.borrow().as_ref() == Some(&asked) {
                 asking.take();
             }
             if let Some(identified) = identified {
-                me.nudge(CustomerAnswered { number, identified });
+                me.nudge(CustomerAnswered { sequence: asked.0, number, identified });
             }
         });
     }
@@ -80,11 +94,10 @@ impl Accounts {
 
     /// Returns whether the view has changed.
     pub(crate) async fn customer_answered(&mut self, books: &mut Books, answered: CustomerAnswered) -> bool {
-        let CustomerAnswered { number, identified } = answered;
-        if books.receipt().and_then(Receipt::customer) != Some(&number) {
+        if !answered.is_for_open_receipt(books) {
             return false;
         }
-        if let Identified::Customer(customer) = &identified {
+        if let Identified::Customer(customer) = &answered.identified {
             let known = Input::Known(Box::new(KnownCustomer {
                 owner: customer.owner,
                 name: customer.name.clone(),
@@ -102,29 +115,23 @@ impl Accounts {
                 return false;
             }
         }
-        self.customer = Some((number, identified));
+        self.customer = Some(answered);
         true
     }
 
-    /// The head office's current data on the customer who is returning goods of `sale`. `None` if it does not answer or
-    /// the sale earned nothing. It is not asked about a sale of this business day, whose points may not have reached it
-    /// yet.
+    /// Looks up the customer who is returning goods of `sale`, if it moved points, so that the receipt can show the
+    /// balance. Returns the customer only if a refund may depend on that balance: the head office has answered, and the
+    /// sale is not of this business day, whose points may not have reached it yet.
     pub(crate) async fn owner_of(&mut self, books: &Books, sale: &FoundReceipt) -> Option<Customer> {
         let sale = &sale.receipt;
-        let loyalty = books.section::<Loyalty>();
-        let asks = |award: &AwardedPoints| {
-            let programme = loyalty::programme_on(&loyalty.programmes, award.asset, sale.business_day);
-            programme.is_none_or(|programme| programme.clawback != Clawback::Owe)
-        };
-        // If a shortfall becomes a debt the balance does not matter, and asking would move the customer's spending
-        // rights to this store.
-        sale.points.as_ref().filter(|points| points.awards.iter().any(asks))?;
-        books.shift().ok().filter(|shift| sale.business_day < shift.business_day)?;
+        sale.accounts.iter().find(|operation| operation.wallet == Wallet::Points)?;
         let number = sale.customer.clone()?;
         let receipt = books.receipt().map(|receipt| receipt.opening().uid);
         let question = IdentifyCustomer { number: number.clone(), receipt };
-        let identified: Identified = ask(books.above.as_ref(), IDENTIFY, &question, COUNTER_DEADLINE).await?;
-        self.customer = Some((number, identified.clone()));
+        let unreported = recent(books, self.witness.told).await;
+        let identified = look_up(books.above.as_ref(), unreported, &question, COUNTER_DEADLINE).await?;
+        self.customer = Some(CustomerAnswered { sequence: sequence(books), number, identified: identified.clone() });
+        books.shift().ok().filter(|shift| sale.business_day < shift.business_day)?;
         match identified {
             Identified::Customer(customer) if customer.online => Some(*customer),
             Identified::Customer(_) | Identified::Declined(_) => None,
@@ -137,8 +144,10 @@ impl Accounts {
 
     /// The store's answer about the customer of the open receipt.
     pub(super) fn customer_known(&self, books: &Books) -> Option<&Identified> {
-        let number = books.receipt().and_then(Receipt::customer)?;
-        self.customer.as_ref().filter(|(known, _)| known == number).map(|(_, identified)| identified)
+        self.customer
+            .as_ref()
+            .filter(|answered| answered.is_for_open_receipt(books))
+            .map(|answered| &answered.identified)
     }
 
     pub(super) fn customer_here(&self, books: &Books) -> Option<&Customer> {
@@ -155,11 +164,32 @@ impl Accounts {
     }
 }
 
+/// The sequence of the open receipt, or of the next one.
+fn sequence(books: &Books) -> u64 {
+    books.receipt().map_or(books.desk().next_sequence, |receipt| receipt.opening().sequence)
+}
+
+/// Asks the store about a number. Operations that it may not have seen go first, so that the balances include them.
+pub(super) async fn look_up(
+    above: Option<&ActorRef<AskAbove>>,
+    unreported: Vec<Settled>,
+    question: &IdentifyCustomer,
+    within: Duration,
+) -> Option<Identified> {
+    let both = async {
+        if !unreported.is_empty() {
+            // With `more`, the store does not take this for the till's complete report.
+            let report = TillOperations { settled: unreported, open: Vec::new(), more: true, mark: 0 };
+            ask::<OperationsTaken>(above, TILL_OPERATIONS, &report, within).await;
+        }
+        ask(above, IDENTIFY, question, within).await
+    };
+    tokio::time::timeout(within, Box::pin(both)).await.ok().flatten()
+}
+
 /// The digits of a card or phone number, without punctuation.
 pub(crate) fn customer_digits(number: &str) -> Result<String, Refusal> {
-    let digits: String = number.chars().filter(char::is_ascii_digit).collect();
-    let only = number.chars().all(|c| c.is_ascii_digit() || " +-()".contains(c));
-    if only && CUSTOMER_DIGITS.contains(&digits.len()) { Ok(digits) } else { Err(Refusal::NotACustomer) }
+    phone::digits(number).filter(|digits| CUSTOMER_DIGITS.contains(&digits.len())).ok_or(Refusal::NotACustomer)
 }
 
 /// What a points wallet has recently earned, if anything.

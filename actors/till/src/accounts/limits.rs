@@ -10,11 +10,12 @@ use domain::rights::Asked;
 use messages::v1::settings::Loyalty;
 use messages::v1::till::TillError;
 
+use super::gift::check_loads;
 use crate::books::Books;
 use crate::store::Changes;
 
-/// Checks the open receipt, with the movements `settles`, against the limits as payment begins. Its lines cannot change
-/// after that.
+/// Checks the open receipt, with the movements `settles`, against the limits and the rules of gift cards as payment
+/// begins. Its lines cannot change after that.
 pub(crate) async fn permit_given(books: &mut Books, settles: &[Movement]) -> Result<Changes, TillError> {
     match books.receipt().filter(|receipt| *receipt.state() == State::Open).cloned() {
         Some(receipt) => permit_given_by(books, &receipt, settles).await,
@@ -32,6 +33,7 @@ pub(crate) async fn permit_given_by(
     if given.is_empty() {
         return Ok(Changes::default());
     }
+    check_loads(books, receipt).await?;
     let day = books.shift()?.business_day;
     let loyalty = books.section::<Loyalty>();
     let (mut so_far, mut reached) = (books.desk().given_on(day, operator), None);

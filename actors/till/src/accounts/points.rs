@@ -1,7 +1,7 @@
 //! Applies the loyalty programmes to one receipt: how many points may be redeemed, and how many it earns.
 
 use chrono::{NaiveDate, NaiveTime};
-use domain::loyalty::{self, Award, Facts, Given, Line as Goods, Programme};
+use domain::loyalty::{self, Award, Facts, Given, Line as Goods, Programme, phone};
 use domain::money::Money;
 use domain::receipt::account::{Burn, BurnPart, KnownCustomer, Lot, Movement, MovementKind, operation_of};
 use domain::receipt::{Input, Line, Receipt, ReceiptKind};
@@ -13,6 +13,7 @@ use messages::v1::view::CustomerAccount;
 use uuid::Uuid;
 
 use super::authorise::ask;
+use super::gift::{close_payments, renew_refunds};
 use super::{Accounts, programmes};
 use crate::books::{Books, refused};
 
@@ -37,7 +38,7 @@ impl Accounts {
         let Some(programme) = self.burned_by(books) else { return Err(refused(Refusal::NoProgramme)) };
         let goods = goods_to_burn(receipt);
         let rule = &programme.burn;
-        let max = loyalty::burn_max(rule, &goods, ANY);
+        let max = loyalty::burn_max(rule, &goods, self.left_by_exchange(books)?);
         let points_max = rule.points_for(max);
         if !max.is_positive() {
             return Err(refused(Refusal::NothingToBurn));
@@ -70,6 +71,23 @@ impl Accounts {
         Ok(TillReply { taken: Some(taken), ..books.due_reply() })
     }
 
+    /// In an exchange the return closes after the sale, so the store does not know yet that it takes points back.
+    fn left_by_exchange(&self, books: &Books) -> Result<Money, TillError> {
+        if self.exchanged(books).iter().all(|movement| movement.kind != MovementKind::TakeBack) {
+            return Ok(ANY);
+        }
+        self.points_after(books, &[]).ok_or_else(|| refused(Refusal::AccountsUnreachable))
+    }
+
+    /// What the goods that come back in an exchange do to the accounts of the open sale's customer.
+    fn exchanged(&self, books: &Books) -> Vec<Movement> {
+        let mut movements = books.coming_back().map(|back| back.receipt.movements()).unwrap_or_default();
+        if let Some(customer) = self.customer_here(books) {
+            movements.retain(|back| back.owner == customer.owner || phone::same(&back.number, &customer.number));
+        }
+        movements
+    }
+
     /// The programme in which the customer has points; until the store has answered, the first programme.
     pub(super) fn burned_by(&self, books: &Books) -> Option<Programme> {
         let programmes = programmes(books);
@@ -87,6 +105,7 @@ impl Accounts {
         };
         let Some(wallet) = self.wallet_known(books, Wallet::Points, Some(programme.asset)) else { return Money::ZERO };
         let available = if customer.online { wallet.balance } else { wallet.here };
+        let available = available.min(self.left_by_exchange(books).unwrap_or_default());
         let rule = &programme.burn;
         rule.points_for(loyalty::burn_max(rule, &goods_to_burn(receipt), available)).min(available)
     }
@@ -107,19 +126,14 @@ impl Accounts {
     pub(crate) fn movements(&self, books: &Books, receipt: &Receipt) -> (Vec<Movement>, Option<Box<ReceiptPoints>>) {
         let mut movements = receipt.movements();
         let sum = |movements: &[Movement], kind| -> Money {
-            let of_points = |movement: &&Movement| movement.wallet == Wallet::Points && movement.kind == kind;
+            let of_points = |movement: &&Movement| is_own_points(movement) && movement.kind == kind;
             movements.iter().filter(of_points).map(|movement| movement.amount).sum()
         };
         let (burned, put_back) = (sum(&movements, MovementKind::Spend), sum(&movements, MovementKind::PutBack));
         let taken_back = sum(&movements, MovementKind::TakeBack);
         let (given, points) = given(books, receipt);
-        let day = books.shift().ok().map(|shift| shift.business_day);
-        // Points that are not active yet do not count towards the spendable balance.
-        let active = |movement: &&Movement| {
-            movement.wallet == Wallet::Points
-                && movement.lots.iter().all(|lot| day.is_none_or(|day| lot.is_active(day)))
-        };
-        let active: Money = given.iter().filter(active).map(|movement| movement.amount).sum();
+        close_payments(books, &mut movements);
+        renew_refunds(books, &mut movements);
         movements.extend(given);
         let kept = kept_for_points(receipt);
         let moves = !(burned + put_back + taken_back + kept).is_zero();
@@ -128,14 +142,33 @@ impl Accounts {
             points.earned += taken_back;
             points.burned = burned + put_back;
             points.kept = kept;
-            let asset = self.burned_by(books).map(|programme| programme.asset);
-            let before = self.wallet_known(books, Wallet::Points, asset).filter(|_| asset.is_some());
-            // A shortfall becomes a debt; the balance never goes below zero.
-            let after = |before: Money| (before - burned + put_back + active - taken_back).max(Money::ZERO);
-            points.balance = before.map(|wallet| after(wallet.balance));
+            points.balance = self.points_after(books, &movements);
         }
         (movements, points)
     }
+
+    /// The points that the customer has after these movements and any exchange. `None` if the store has not answered.
+    fn points_after(&self, books: &Books, movements: &[Movement]) -> Option<Money> {
+        let (asset, day) = (self.burned_by(books)?.asset, books.shift().ok()?.business_day);
+        let before = self.wallet_known(books, Wallet::Points, Some(asset))?;
+        let exchanged = self.exchanged(books);
+        let own =
+            movements.iter().chain(&exchanged).filter(|movement| is_own_points(movement) && movement.asset == asset);
+        let changes = own.map(|movement| match movement.kind {
+            MovementKind::Spend => -movement.amount,
+            MovementKind::PutBack | MovementKind::Load => movement.amount,
+            _ if !movement.lots.iter().all(|lot| lot.is_active(day)) => Money::ZERO,
+            MovementKind::Earn => movement.amount,
+            MovementKind::TakeBack => -movement.amount,
+        });
+        // A shortfall becomes a debt; the balance never goes below zero.
+        Some((before.balance - before.owed.unwrap_or_default() + changes.sum::<Money>()).max(Money::ZERO))
+    }
+}
+
+/// Points of the receipt's customer. Those of the referrer have no number.
+fn is_own_points(movement: &Movement) -> bool {
+    movement.wallet == Wallet::Points && !movement.number.is_empty()
 }
 
 /// What the receipt earns as it stands.
@@ -232,13 +265,9 @@ fn goods(line: &Line, excluded: bool) -> Goods {
 fn load(line: &Line) -> Option<Movement> {
     let load = line.traits.load.as_ref().filter(|_| line.amount.is_positive())?;
     let operation = operation_of(Uuid::now_v7());
-    let bought = load.points.map(|bought| Lot {
-        origin: operation,
-        amount: bought.amount,
-        activates_on: None,
-        expires_on: bought.expires_on,
-        campaign: 0,
-    });
+    let amount = load.points.map_or(line.amount, |bought| bought.amount);
+    let expires_on = load.points.map_or(load.valid_until, |bought| bought.expires_on);
+    let lot = Lot { origin: operation, amount, activates_on: None, expires_on, campaign: 0 };
     Some(Movement {
         operation,
         kind: MovementKind::Load,
@@ -246,10 +275,11 @@ fn load(line: &Line) -> Option<Movement> {
         number: load.number.clone(),
         wallet: load.wallet,
         asset: load.points.map_or(super::MONEY_ASSET, |bought| bought.asset),
-        amount: load.points.map_or(line.amount, |bought| bought.amount),
-        lots: bought.into_iter().collect(),
+        amount,
+        lots: if load.wallet == Wallet::Prepaid { Vec::new() } else { vec![lot] },
         of: None,
         online: false,
+        left: None,
     })
 }
 
@@ -273,5 +303,6 @@ fn earned(award: &Award, asset: u32, number: &str, owner: u64) -> Movement {
         lots: vec![lot],
         of: None,
         online: false,
+        left: None,
     }
 }

@@ -269,6 +269,7 @@ fn undoing(of: &AccountOperation, wallet: Wallet, kind: MovementKind, amount: Mo
         lots,
         of: Some(of.operation),
         online: false,
+        left: None,
     }
 }
 

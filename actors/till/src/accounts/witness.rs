@@ -8,6 +8,7 @@ use chrono::NaiveDate;
 use domain::receipt::Receipt;
 use link::requests::TILL_OPERATIONS;
 use messages::v1::accounts::{OperationsTaken, Settled, TillOperations};
+use messages::v1::receipt::Receipt as Closed;
 use tokio::time::Instant;
 
 use super::{Accounts, BACKGROUND_DEADLINE, LookAtAccounts};
@@ -24,6 +25,9 @@ const RECEIPTS_READ_MAX: u64 = 500;
 /// A message is full at this many operations: about 300 kB, far below the body limit.
 const OPERATIONS_TOLD_MAX: usize = 1_000;
 
+/// Most receipts read while a customer waits.
+const RECENT_MAX: u64 = 64;
+
 /// Progress of the reports to the store.
 #[derive(Debug, Default)]
 pub(super) struct Witness {
@@ -31,7 +35,7 @@ pub(super) struct Witness {
     /// When the store last answered. `None`: the next report is due at once, as after a lost connection.
     heard: Option<Instant>,
     /// The last receipt reported; `None`: start from the first one the store needs.
-    told: Option<u64>,
+    pub(super) told: Option<u64>,
     /// The store has asked for everything from this day on, overriding what it asked for earlier.
     wanted_from: Option<NaiveDate>,
     /// The highest mark of the store's book seen since start-up.
@@ -113,14 +117,9 @@ impl Accounts {
                 break;
             }
             up_to = receipt.sequence;
-            if !receipt.accounts.is_empty() && from.is_none_or(|from| receipt.business_day >= from) {
-                operations += receipt.accounts.len();
-                settled.push(Settled {
-                    receipt: receipt.uid,
-                    operator: receipt.operator,
-                    business_day: receipt.business_day,
-                    operations: receipt.accounts,
-                });
+            if let Some(receipt) = settled_since(receipt, from) {
+                operations += receipt.operations.len();
+                settled.push(receipt);
             }
         }
         let open = books.receipt().map(Receipt::account_holds).unwrap_or_default();
@@ -159,4 +158,22 @@ impl Accounts {
             scope.me::<LookAtAccounts>().nudge(LookAtAccounts);
         }
     }
+}
+
+/// The operations of the till's last receipts, after the one numbered `told`. Empty if they cannot be read.
+pub(super) fn recent(books: &Books, told: Option<u64>) -> impl Future<Output = Vec<Settled>> + use<> {
+    let (database, from) = (books.database.reader.clone(), books.desk().operations_from);
+    let after = books.desk().next_sequence.saturating_sub(RECENT_MAX).max(told.unwrap_or(0));
+    async move {
+        let receipts = Box::pin(store::closed_after(&database, after, RECENT_MAX)).await;
+        let receipts = receipts.inspect_err(|error| tracing::warn!(%error, "cannot read the last receipts"));
+        receipts.into_iter().flatten().filter_map(|receipt| settled_since(receipt, from)).collect()
+    }
+}
+
+/// `None` if the receipt has no operations, or is from before the business day `from`.
+fn settled_since(receipt: Closed, from: Option<NaiveDate>) -> Option<Settled> {
+    let Closed { uid, operator, business_day, accounts: operations, .. } = receipt;
+    let counts = !operations.is_empty() && from.is_none_or(|from| business_day >= from);
+    counts.then_some(Settled { receipt: uid, operator, business_day, operations })
 }

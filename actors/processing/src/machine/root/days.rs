@@ -68,6 +68,7 @@ impl Root {
             self.came_in(active, now);
             return lots;
         }
+        self.renew(account, now);
         let expired = self.book.ledger.expired_lots(account, today);
         let lots = expired.len();
         let breakage = AccountId::house(AccountKind::Breakage, account.asset(), 0, 0);
@@ -81,7 +82,7 @@ impl Root {
         }
     }
 
-    fn move_slices(
+    pub(super) fn move_slices(
         &mut self,
         from: AccountId,
         to: AccountId,

@@ -2,10 +2,14 @@
 //! corrections. The caller supplies the operation id, which makes them idempotent.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::transfer::{Code, Day, LotTerms, PENDING, POST_PENDING, Transfer, TransferCode, VOID_PENDING};
+use domain::ledger::transfer::{
+    Code, Day, LotTerms, PENDING, POST_PENDING, Slice, Transfer, TransferCode, VOID_PENDING,
+};
 use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
+use domain::loyalty::gift::GiftRefusal;
 use serde::{Deserialize, Serialize};
 
+use super::terms::{PAID_FOR, is_gift};
 use super::{Root, people::PeopleError};
 use crate::machine::book::space;
 use crate::machine::customer::pending_of;
@@ -20,7 +24,8 @@ pub const REASON_BYTES_MAX: usize = 500;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AskedFor {
-    /// Credit a wallet with money that was paid elsewhere.
+    /// Credit a wallet with money that was paid elsewhere. The rules of gift cards apply unless `lot` is given, as for
+    /// an opening balance.
     TopUp {
         account: AccountId,
         amount: i64,
@@ -114,6 +119,8 @@ pub enum RequestState {
 pub enum DeskError {
     #[error(transparent)]
     People(#[from] PeopleError),
+    #[error(transparent)]
+    Gift(#[from] GiftRefusal),
     #[error("{0}")]
     Refused(Code),
     #[error("the account does not have that much free: {free} are free, and stores were asked to return the rest")]
@@ -257,10 +264,25 @@ impl Root {
                 }
             }
         }
-        match transfer_of(what, line, reference) {
-            Some(transfer) => self.carry_transfer(operation, transfer, now),
-            None => Ok(Done::Posted { operation, code: Code::Created, amount: 0 }),
+        let Some(mut transfer) = transfer_of(what, line, reference) else {
+            return Ok(Done::Posted { operation, code: Code::Created, amount: 0 });
+        };
+        let loads = matches!(what, AskedFor::TopUp { lot: None, .. } | AskedFor::Give2 { .. });
+        if loads && is_gift(transfer.credit) && self.book.ledger.known(line).is_none() {
+            let amount = transfer.amount;
+            let expires_on = self.check_gift_load(Some(transfer.credit), amount, now.moment.day)?;
+            if !transfer.debit.has_lots() {
+                // A slice, not the transfer's terms: a repeat on a later day must still be the same transfer.
+                transfer.slices.push(Slice {
+                    expires_on,
+                    origin: line,
+                    activates_on: Day::MIN,
+                    campaign: PAID_FOR,
+                    amount,
+                });
+            }
         }
+        self.carry_transfer(operation, transfer, now)
     }
 
     fn carry_transfer(&mut self, operation: OperationId, mut transfer: Transfer, now: Now) -> Result<Done, DeskError> {
@@ -274,9 +296,11 @@ impl Root {
         if code == Code::Created {
             let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
             self.keep_copy(&posted);
+            self.apply_terms_at_desk(&posted, now);
             for wallet in [posted.debit, posted.credit] {
                 if wallet.kind().is_some_and(AccountKind::is_wallet) {
                     self.came_in(wallet, now);
+                    self.tell_gift_balance(wallet, ROOT);
                 }
             }
         }
@@ -343,6 +367,9 @@ impl Root {
         self.may_move(account, amount, false, line)?;
         if self.book.ledger.known(line).is_some() {
             return Ok(());
+        }
+        if self.is_redeemed_once(account) && self.book.ledger.holds(account).next().is_some() {
+            return Err(DeskError::Refused(Code::ExceedsCredits));
         }
         let free = self.book.ledger.available(account, now.moment.day);
         if free < amount && self.ask_back(account, ROOT) > 0 {

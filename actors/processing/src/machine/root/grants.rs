@@ -3,6 +3,7 @@
 use domain::ledger::transfer::{Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
 
+use super::terms::is_gift;
 use super::{Root, Want};
 use crate::machine::customer::{CardState, pending_of};
 use crate::machine::log::Told;
@@ -38,11 +39,17 @@ impl Root {
             self.is_active(customer.owner) && customer.card(number).is_some_and(|card| card.state == CardState::Active);
         for held in &customer.wallets {
             let account = customer.account(held.wallet, held.asset);
-            for account in [Some(account), pending_of(account)].into_iter().flatten() {
-                self.tell_balance(store, account);
-            }
+            self.collect_debt(account, now);
+            let right =
+                |root: &Root| root.book.ledger.available(account.at(AccountKind::Escrow, store), now.moment.day);
+            let before = right(self);
             if spends {
                 self.ask_for(store, account, self.policy.standing_max, now);
+            }
+            // A grant brings the balance with it.
+            let untold = (right(self) == before).then_some(account);
+            for account in untold.into_iter().chain(pending_of(account)) {
+                self.tell_balance(store, account);
             }
         }
     }
@@ -58,10 +65,26 @@ impl Root {
         of(wallet) + at(AccountKind::Escrow) + at(AccountKind::Quarantine)
     }
 
-    fn tell_balance(&mut self, store: NodeId, account: AccountId) {
+    /// What the customer has in all: with the wallets merged into this one, less debts.
+    pub fn net_balance(&self, wallet: AccountId) -> i64 {
+        self.with_merged(wallet).map(|part| self.total(part)).sum::<i64>() - self.debt(wallet)
+    }
+
+    /// Tell the stores that know a gift card, except `but`, its new balance: they show it without asking.
+    pub(super) fn tell_gift_balance(&mut self, wallet: AccountId, but: NodeId) {
+        if is_gift(wallet) {
+            let card = self.people.surviving(wallet);
+            let stores = self.knows.get(&card.owner()).cloned().unwrap_or_default();
+            stores.into_iter().filter(|store| *store != but).for_each(|store| self.tell_balance(store, card));
+        }
+    }
+
+    pub(super) fn tell_balance(&mut self, store: NodeId, account: AccountId) {
         if self.book.ledger.account(account).is_some() {
-            let (balance, given) = (self.total(account), self.given_to(account));
-            self.tell(store, &Told::Balance { account, balance, given });
+            let (balance, given) = (self.net_balance(account), self.given_to(account));
+            let up_seen = self.peers.get(&store).map(|peer| peer.row.up.next);
+            let valid_until = self.gift_valid_until(account);
+            self.tell(store, &Told::Balance { account, balance, given, up_seen, valid_until });
         }
     }
 
@@ -71,10 +94,8 @@ impl Root {
         }
         // Other stores may hold rights on this wallet or on one merged into it. Recall them, and serve this store when
         // they come back.
-        let Some(kind) = wallet.kind() else { return };
-        let owners = self.one_person(wallet.owner()).into_iter();
-        let held: Vec<(AccountId, NodeId)> = owners
-            .map(|owner| AccountId::wallet(kind, wallet.asset(), owner))
+        let held: Vec<(AccountId, NodeId)> = self
+            .with_merged(wallet)
             .map(|held| (held, if held == wallet { store } else { ROOT }))
             .filter(|(held, but)| self.holders(*held).any(|(holder, _)| holder != *but))
             .collect();
@@ -133,6 +154,8 @@ impl Root {
             let right = wallet.at(AccountKind::Escrow, store);
             if self.post(Transfer::plain(id, TransferCode::LeaseGrant, wallet, right, gives), now).is_posted() {
                 self.tell_arrivals(store, wallet);
+                // First, because a store does not spend a right above the balance that it knows.
+                self.tell_balance(store, wallet);
                 let granted = self.book.last_posting().expect("it was just posted").transfer.clone();
                 self.tell(store, &Told::Grant { transfers: vec![granted] });
             }

@@ -6,8 +6,8 @@ use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use super::Root;
 use crate::machine::customer::pending_of;
 use crate::machine::log::Document;
-use crate::machine::subordinate::{Mutant, movement};
-use crate::machine::{NodeId, Now, derived, first_of};
+use crate::machine::subordinate::{MOVED, Mutant, movement};
+use crate::machine::{NodeId, Now, ROOT, derived, first_of};
 
 /// The operation's line for the part taken from the free balance, when the quarantine is not enough.
 const FREE: u8 = 4;
@@ -136,24 +136,54 @@ impl Root {
         first_of(free, amount)
     }
 
-    /// Points are taken back with the goods: pending ones first, then active ones; what is already spent is owed.
-    pub(super) fn claw_back(&mut self, store: NodeId, document: &Document, transfer: &Transfer, now: Now) {
+    /// Points are taken back with the goods: those that the goods earned first, then others. The rest is owed, until
+    /// stores return their rights or new points come in.
+    pub(super) fn claw_back(&mut self, transfer: &Transfer, now: Now) {
         let wallet = transfer.debit;
         let mut left = transfer.amount;
         let mut id = transfer.id;
         let of_accrual = OperationId(transfer.reference);
         let mine = |slice: &Slice| slice.origin.operation() == of_accrual;
+        // Points beyond a campaign's budget were never credited.
+        if self.book.ledger.known(of_accrual.line(MOVED)).is_some_and(|accrual| !accrual.is_posted()) {
+            return;
+        }
         if let Some(pending) = pending_of(wallet) {
             let waiting: Vec<Slice> = self.book.ledger.lots(pending).map(|lot| lot.slice).filter(mine).collect();
             left -= self.take_slices(pending, &waiting, transfer, left, &mut id, now);
         }
-        let free: Vec<Slice> =
+        let mut free: Vec<Slice> =
             self.book.ledger.lots(wallet).map(|lot| Slice { amount: lot.free(), ..lot.slice }).collect();
+        free.sort_by_key(|slice| !mine(slice));
         left -= self.take_slices(wallet, &free, transfer, left, &mut id, now);
         if left > 0 {
-            let owed = movement(id, TransferCode::Clawback, debt_of(wallet), transfer.credit, left, transfer.reference);
+            let owed = movement(id, transfer.code, debt_of(wallet), transfer.credit, left, transfer.reference);
             self.post(owed, now);
-            tracing::info!(store, operation = ?document.operation, left, "points to take back were spent already: they are owed");
+            self.collect_debt(wallet, now);
+        }
+    }
+
+    /// What the wallet's owner and all merged into it owe. Pending points repay nothing.
+    pub(super) fn debt(&self, wallet: AccountId) -> i64 {
+        let parts = self.with_merged(wallet).filter(|part| part.kind() != Some(AccountKind::BonusPending));
+        parts.filter_map(|part| self.book.ledger.account(debt_of(part))).map(|debt| -debt.balance()).sum()
+    }
+
+    /// Repay a debt from what is free, and recall the stores' rights for the rest: they could be spent otherwise.
+    pub(super) fn collect_debt(&mut self, wallet: AccountId, now: Now) {
+        let wallet = self.people.surviving(wallet);
+        if self.meta.recovering || self.debt(wallet) <= 0 {
+            return;
+        }
+        self.settle_shortfall(wallet, now);
+        if self.debt(wallet) > 0 {
+            // A recall misses what an open receipt holds; the balance stops that from being spent once it is released.
+            for (store, _) in self.holders(wallet).collect::<Vec<_>>() {
+                self.tell_balance(store, wallet);
+            }
+            for part in self.with_merged(wallet) {
+                self.ask_back(part, ROOT);
+            }
         }
     }
 

@@ -190,11 +190,12 @@ impl Root {
         (found, None)
     }
 
-    /// Customers with a card or phone that begins with `prefix`.
+    /// Customers with a card or phone that begins with `prefix`, or is that number in another form.
     pub fn numbered(&self, prefix: &str, max: usize) -> Vec<Customer> {
         let numbers =
             self.people.by_number.range(prefix.to_owned()..).take_while(|(number, _)| number.starts_with(prefix));
-        let mut owners: Vec<u64> = numbers.take(max).map(|(_, owner)| *owner).collect();
+        let other_forms = self.people.other_forms(prefix).into_iter().map(|(_, owner)| owner);
+        let mut owners: Vec<u64> = other_forms.chain(numbers.map(|(_, owner)| *owner)).take(max).collect();
         owners.dedup();
         owners.iter().filter_map(|owner| self.people.get(*owner).cloned()).collect()
     }

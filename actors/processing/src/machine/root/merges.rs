@@ -114,7 +114,11 @@ impl Root {
         let cards = std::mem::take(&mut source.cards);
         source.forward = Some(into);
         source.closed = true;
-        let news = cards.iter().filter(|card| target.card(&card.number).is_none()).cloned().collect::<Vec<_>>();
+        // A store's spelling of a known phone is dropped: as a card of its own it would escape the block and the PIN.
+        let is_known = |card: &Card| {
+            target.card(&card.number).is_some_and(|known| known.number == card.number || from & PROVISIONAL != 0)
+        };
+        let news = cards.iter().filter(|card| !is_known(card)).cloned().collect::<Vec<_>>();
         target.cards.extend(news);
         target.cards.truncate(CARDS_MAX);
         for held in &source.wallets {
@@ -327,9 +331,8 @@ impl Root {
     fn one_of_a_number(&mut self, customer: &Customer, now: Now) {
         for card in &customer.cards {
             let by_store = provisional(&card.number);
-            let Some(real) = self.people.by_number.get(&card.number).copied().filter(|real| *real != by_store) else {
-                continue;
-            };
+            let exact = self.people.by_number.get(&card.number).copied().filter(|real| *real != by_store);
+            let Some(real) = exact.or_else(|| self.people.owner_in_other_form(&card.number)) else { continue };
             let apart = self.people.get(by_store).is_some_and(|customer| customer.forward.is_none());
             if apart && self.resolve(real) != by_store {
                 self.absorb(by_store, self.resolve(real), now);
@@ -385,6 +388,12 @@ impl Root {
             );
             self.alert(0, operation, sentence, now);
         }
+    }
+
+    /// A wallet, and the same wallet of all customers who were merged into its owner.
+    pub(super) fn with_merged(&self, wallet: AccountId) -> impl Iterator<Item = AccountId> + use<> {
+        let owners = self.one_person(wallet.owner()).into_iter();
+        owners.filter_map(move |owner| Some(AccountId::wallet(wallet.kind()?, wallet.asset(), owner)))
     }
 
     /// A customer and all those merged into it. They share debts and the rights held at stores.

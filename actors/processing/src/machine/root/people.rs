@@ -2,12 +2,14 @@
 
 use domain::ledger::transfer::{Day, Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
+use domain::loyalty::phone;
+use domain::tender::Wallet;
 
 use super::merges::UNMERGE_DAYS;
 use super::{Peer, Root};
 use crate::machine::NodeId;
 use crate::machine::book::space;
-use crate::machine::customer::{CARDS_MAX, Card, CardState, Customer};
+use crate::machine::customer::{CARDS_MAX, Card, CardState, Customer, Held, kind_of};
 use crate::machine::given::{self, Given, Limited, points_of};
 use crate::machine::log::Told;
 use crate::machine::wire::NUMBER_BYTES_MAX;
@@ -98,7 +100,7 @@ impl Root {
     pub fn set_card(&mut self, number: &str, state: CardState) -> Result<(), PeopleError> {
         let owner = self.owner_of(number)?;
         self.update_customer(owner, |customer| {
-            for card in customer.cards.iter_mut().filter(|card| card.number == number) {
+            for card in customer.cards.iter_mut().filter(|card| phone::same(&card.number, number)) {
                 card.state = state;
             }
         })
@@ -139,6 +141,12 @@ impl Root {
                 return Err(PeopleError::BadNumber);
             }
             if let Some(other) = self.people.by_number.get(number).filter(|other| **other != customer.owner) {
+                return Err(PeopleError::NumberTaken(number.clone(), *other));
+            }
+            // Duplicates that are stored already must not stand in the way of other changes.
+            if !self.people.by_number.contains_key(number)
+                && let Some((_, other)) = self.people.other_forms(number).iter().find(|(_, of)| *of != customer.owner)
+            {
                 return Err(PeopleError::NumberTaken(number.clone(), *other));
             }
         }
@@ -214,6 +222,19 @@ impl Root {
         }
     }
 
+    /// Give a customer the wallet that was paid into at a till, or the money could never be spent.
+    pub(super) fn add_paid_wallet(&mut self, account: AccountId) {
+        let mut loadable = [Wallet::Prepaid, Wallet::Gift, Wallet::Points].into_iter();
+        if let Some(wallet) = loadable.find(|wallet| account.kind() == Some(kind_of(*wallet)))
+            && let Some(customer) = self.people.get(self.resolve(account.owner()))
+            && !customer.has(wallet, account.asset())
+        {
+            let mut customer = customer.clone();
+            customer.wallets.push(Held { wallet, asset: account.asset(), limit: 0 });
+            self.change(customer);
+        }
+    }
+
     /// Note what was given under a rule with a limit.
     pub(super) fn note_given(&mut self, transfer: &Transfer, day: Day) {
         let limited = points_of(transfer).and_then(|points| self.limited.get(&points.asset()));
@@ -232,6 +253,11 @@ impl Root {
             wallets.filter_map(|wallet| self.given.get(&wallet)).for_each(|given| all.add(given));
         }
         all
+    }
+
+    /// The assets of the published loyalty programmes.
+    pub fn programmes(&self) -> Vec<u32> {
+        self.limited.keys().copied().collect()
     }
 
     pub fn limited_by(&self, asset: u32) -> Option<&Limited> {
@@ -275,7 +301,7 @@ impl Root {
         let owner = self.owner_of(old)?;
         self.update_customer(owner, |customer| {
             let limits = customer.card(old).cloned();
-            for card in customer.cards.iter_mut().filter(|card| card.number == old) {
+            for card in customer.cards.iter_mut().filter(|card| phone::same(&card.number, old)) {
                 card.state = CardState::Replaced;
             }
             let (day_max, pin) = limits.map_or((None, None), |card| (card.day_max, card.pin));

@@ -4,6 +4,7 @@ use domain::ledger::transfer::{Code, Transfer, TransferCode, VOID_PENDING};
 use domain::ledger::{AccountId, AccountKind, TransferId};
 use domain::limits::AMOUNT_MAX;
 
+use super::terms::is_gift;
 use super::{Out, Root};
 use crate::machine::book::{log_key, space};
 use crate::machine::log::{Act, Document, Entry, Range, Told};
@@ -250,8 +251,10 @@ impl Root {
         if !self.open_wallet(wallet) {
             return self.unknown_customer(store, document, transfer, wallet, now);
         }
+        self.apply_terms(store, document, &transfer, wallet, now);
         match transfer.code {
-            TransferCode::Clawback => self.claw_back(store, document, &transfer, now),
+            TransferCode::Clawback if is_gift(wallet) => self.write_off_remainder(&transfer, now),
+            TransferCode::Clawback => self.claw_back(&transfer, now),
             TransferCode::Purchase if document.recovered => self.late_spend(store, document, &transfer, wallet, now),
             _ => {
                 let mut posted = transfer.clone();
@@ -269,6 +272,16 @@ impl Root {
         self.bought(wallet.owner(), &transfer);
         self.note_given(&transfer, document.stamp.day);
         self.came_in(wallet, now);
+        if transfer.code == TransferCode::TopUp {
+            self.add_paid_wallet(wallet);
+        }
+        // These go straight into the store's right, past the wallet from which debts are repaid.
+        if matches!(transfer.code, TransferCode::TopUp | TransferCode::Refund) {
+            self.collect_debt(wallet, now);
+        }
+        if transfer.code != TransferCode::LeaseReturn {
+            self.tell_gift_balance(wallet, store);
+        }
     }
 
     /// Whether this store is allowed to make the transfer.

@@ -73,7 +73,7 @@ impl Subordinate {
         }
     }
 
-    fn give_back(&mut self, right: AccountId, wallet: AccountId, amount: i64, slices: Vec<Slice>, now: Now) {
+    pub(super) fn give_back(&mut self, right: AccountId, wallet: AccountId, amount: i64, slices: Vec<Slice>, now: Now) {
         let place = self.up.end.next + self.waiting.len() as u64;
         let about: [&[u8]; 4] = [b"return", &self.me.to_le_bytes(), &self.meta.inc.to_le_bytes(), &place.to_le_bytes()];
         let operation = derived(now, &about);

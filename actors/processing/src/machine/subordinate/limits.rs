@@ -25,7 +25,8 @@ impl Subordinate {
         if wrong >= PIN_TRIES_MAX {
             return Err(DeclineCode::PinLocked);
         }
-        if pin.is_some_and(|pin| pin_of(number, pin) == kept) {
+        // A replacement card keeps the hash that was made with the number of the card before it.
+        if pin.is_some_and(|pin| customer.cards.iter().any(|card| pin_of(&card.number, pin) == kept)) {
             if wrong > 0 {
                 self.book.remove(space::LIMIT, &key);
                 self.limits.remove(&key);

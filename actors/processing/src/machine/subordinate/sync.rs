@@ -244,9 +244,11 @@ impl Subordinate {
                 self.book.put(space::CUSTOMER, &customer.owner.to_be_bytes(), &customer);
                 self.people.know(*customer);
             }
-            Told::Balance { account, balance, given } => {
-                self.book.put(space::TOLD, &account.0.to_be_bytes(), &balance);
-                self.told.insert(account, balance);
+            Told::Balance { account, balance, given, up_seen, valid_until } => {
+                self.hear_balance(account, balance, up_seen);
+                if let Some(valid_until) = valid_until {
+                    self.note_loaded(account, valid_until);
+                }
                 if !given.is_empty() {
                     let here = self.given.entry(account).or_default();
                     here.hear(&given);

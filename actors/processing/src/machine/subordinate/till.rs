@@ -10,6 +10,7 @@ use domain::ledger::transfer::{
 use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
+use domain::tender::Wallet;
 use messages::v1::accounts::{
     AccountOperation, Approval, Authorisation, Authorise, Customer as Shown, DeclineCode, Declined, Identified,
     OPERATIONS_MAX, OperationsTaken, Release, Settled, TillOperations, WalletState,
@@ -21,7 +22,7 @@ use crate::machine::book::space;
 use crate::machine::customer::{Card, CardState, Customer, Held, kind_of, pending_of};
 use crate::machine::log::{Act, Document, Stamp};
 use crate::machine::wire::NUMBER_BYTES_MAX;
-use crate::machine::{Now, date_of, day_of, given};
+use crate::machine::{Now, date_of, day_of, given, last_date};
 
 /// The line of an operation's hold.
 const HELD: u8 = 1;
@@ -54,7 +55,8 @@ impl Subordinate {
         let wallets = customer.wallets.iter().map(|held| {
             let account = customer.account(held.wallet, held.asset);
             let right = account.at(AccountKind::Escrow, self.me);
-            let here = self.right(account, now.moment.day);
+            let here = self.right(account, now.moment.day) - self.excess(account, now.moment.day);
+            let (balance, gift_card) = (self.balance(account), self.gift_cards.get(&account));
             let expiring = self.book.ledger.lots(right).find(|lot| lot.slice.expires_on != NEVER && lot.free() > 0);
             let given = self.given.get(&account);
             let campaigns = given.iter().flat_map(|given| &given.campaigns);
@@ -63,21 +65,25 @@ impl Subordinate {
                 asset: held.asset,
                 earned: given.and_then(|given| Some((date_of(given.day)?, Money::from_minor(given.earned)))),
                 given: campaigns.filter_map(|(campaign, day)| Some((*campaign, date_of(*day)?))).collect(),
-                // The root's last figure, but at least this store's right.
-                balance: Money::from_minor(self.told.get(&account).copied().unwrap_or(0).max(here)),
-                pending: Money::from_minor(pending_of(account).and_then(|id| self.told.get(&id).copied()).unwrap_or(0)),
+                balance: Money::from_minor(balance.max(here)),
+                owed: (balance < 0).then(|| Money::from_minor(balance.saturating_neg())),
+                loaded: gift_card.is_some(),
+                valid_until: gift_card.copied().and_then(last_date),
+                pending: Money::from_minor(pending_of(account).map_or(0, |pending| self.balance(pending).max(0))),
                 here: Money::from_minor(here),
                 expiring: expiring
                     .and_then(|lot| Some((Money::from_minor(lot.free()), date_of(lot.slice.expires_on)?))),
             }
         });
+        // The root may not have heard of this store's last receipts.
+        let has_earned = |held: &Held| self.given.contains_key(&customer.account(held.wallet, held.asset));
         Shown {
             owner: customer.owner,
             number: number.to_owned(),
             name: customer.name.clone(),
             tier: customer.tier.clone(),
             birthday: customer.birthday,
-            first_purchase: !customer.bought,
+            first_purchase: !customer.bought && !customer.wallets.iter().any(has_earned),
             referred_by: customer.referred_by,
             provisional: customer.provisional,
             wallets: wallets.collect(),
@@ -91,8 +97,8 @@ impl Subordinate {
         let account = customer.account(asked.wallet, asked.asset);
         let amount = asked.amount.minor();
         let known = self.book.ledger.known(operation(asked.operation).line(HELD)).is_some();
-        (!known && customer.has(asked.wallet, asked.asset) && self.right(account, now.moment.day) < amount)
-            .then_some((account, amount))
+        let here = self.right(account, now.moment.day) - self.excess(account, now.moment.day);
+        (!known && customer.has(asked.wallet, asked.asset) && here < amount).then_some((account, amount))
     }
 
     /// Hold an amount for a receipt.
@@ -126,10 +132,19 @@ impl Subordinate {
         if !self.may_spend() {
             return Err(no(DeclineCode::NotReady));
         }
-        self.right_pin(&customer, &asked.number, asked.pin.as_deref()).map_err(no)?;
+        // The PIN and the daily limit belong to the stored number, however it was typed.
+        let number = customer.card(&asked.number).map_or(&asked.number, |card| &card.number);
+        self.right_pin(&customer, number, asked.pin.as_deref()).map_err(no)?;
         let account = customer.account(asked.wallet, asked.asset);
+        if asked.once && self.held_by_others(account, asked) > 0 {
+            return Err((DeclineCode::NotEnough, Some(Money::ZERO)));
+        }
+        self.return_excess(account, None, now);
+        if self.excess(account, now.moment.day) > 0 {
+            return Err(no(DeclineCode::NotReady));
+        }
         let here = self.right(account, now.moment.day);
-        self.within_day(&customer, &asked.number, amount, now).map_err(no)?;
+        self.within_day(&customer, number, amount, now).map_err(no)?;
         if here == 0 || (here < amount && !asked.up_to) {
             // Persist the refusal, so that a repeat is refused too.
             let refused = self.hold(asked, account, 0);
@@ -141,13 +156,19 @@ impl Subordinate {
         match self.book.post_one(hold, now) {
             code if code.is_posted() => {
                 let amount = self.book.ledger.hold(id).map_or(0, |hold| hold.amount);
-                self.use_day(&customer, &asked.number, amount, now);
+                self.use_day(&customer, number, amount, now);
                 self.used_ms.insert(account.at(AccountKind::Escrow, self.me), now.moment.elapsed_ms);
                 Ok(self.approved(asked, customer.owner, account, online, now))
             }
             Code::AlreadyFailed => Err(no(DeclineCode::OperationRefused)),
             _ => Err((DeclineCode::NotEnough, Some(Money::from_minor(here)))),
         }
+    }
+
+    /// What other receipts hold of this wallet at this store.
+    fn held_by_others(&self, wallet: AccountId, asked: &Authorise) -> i64 {
+        let holds = self.book.ledger.holds(wallet.at(AccountKind::Escrow, self.me));
+        holds.filter(|(_, hold)| hold.reference != asked.receipt.0.as_u128()).map(|(_, hold)| hold.amount).sum()
     }
 
     fn hold(&self, asked: &Authorise, account: AccountId, flags: u16) -> Transfer {
@@ -184,10 +205,13 @@ impl Subordinate {
 
     fn approved(&self, asked: &Authorise, owner: u64, account: AccountId, online: bool, now: Now) -> Approval {
         let hold = self.book.ledger.hold(operation(asked.operation).line(HELD));
+        let amount = hold.map_or(0, |hold| hold.amount);
+        let left = || (self.balance(account) - self.held_by_others(account, asked) - amount).max(0);
         Approval {
             operation: asked.operation,
             owner,
-            amount: Money::from_minor(hold.map_or(0, |hold| hold.amount)),
+            amount: Money::from_minor(amount),
+            left: (asked.wallet == Wallet::Gift).then(|| Money::from_minor(left())),
             lots: hold.map(|hold| hold.slices.iter().map(part_of).collect()).unwrap_or_default(),
             online,
             here: Money::from_minor(self.right(account, now.moment.day)),
@@ -282,7 +306,8 @@ impl Subordinate {
             }
             MovementKind::TakeBack => {
                 let expense = AccountId::house(AccountKind::Expense, what.asset, 0, campaign);
-                movement(moved, TransferCode::Clawback, account, expense, amount, of(what))
+                let lot = part.map_or(LotTerms::NONE, terms_of);
+                Transfer { lot, ..movement(moved, TransferCode::Clawback, account, expense, amount, of(what)) }
             }
             MovementKind::Load => {
                 let terms = part.map_or(LotTerms::NONE, terms_of);
@@ -295,7 +320,7 @@ impl Subordinate {
         }
         given::note(&mut self.given, &mut self.book, &transfer, stamp.day, None);
         let document = Document { recovered, ..document(id, stamp, transfer) };
-        self.write(document, now);
+        self.write_counted(document, now);
     }
 
     /// Capture all or part of a hold. `None` if there is no hold or it is too small.
@@ -407,7 +432,7 @@ fn part_of(slice: &Slice) -> Lot {
         origin: Uuid::from_u128(slice.origin.0),
         amount: Money::from_minor(slice.amount),
         activates_on: (slice.activates_on != Day::MIN).then(|| date_of(slice.activates_on)).flatten(),
-        expires_on: (slice.expires_on != NEVER).then(|| date_of(slice.expires_on)).flatten(),
+        expires_on: last_date(slice.expires_on),
         campaign: slice.campaign,
     }
 }

@@ -88,6 +88,9 @@ impl Accounts {
             expiring: None,
             earned: card.earned,
             given: card.given.clone(),
+            owed: None,
+            loaded: false,
+            valid_until: None,
         });
         Identified::Customer(Box::new(Customer {
             owner: 5,
@@ -137,6 +140,7 @@ impl Accounts {
             lots: lots.collect(),
             online: true,
             here: available - amount,
+            left: None,
             mark: 0,
         })
     }

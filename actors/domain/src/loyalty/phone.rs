@@ -1,0 +1,113 @@
+//! Phone numbers, however they are typed: with or without punctuation, the country code or the trunk prefix.
+//!
+//! Numbers are stored as they were entered and compared with [`same`]. Cards and phones are entered in the same field,
+//! so numbers that differ in their digits are the same only if both can be phones and do not name different countries.
+
+use std::ops::RangeInclusive;
+
+/// Length of a phone number without country code and trunk prefix. Shorter ones are too easily taken for cards.
+const NATIONAL_DIGITS: RangeInclusive<usize> = 9..=11;
+/// Length of a phone number that is written in digits only. Thirteen digits are usually a card's barcode.
+const PLAIN_DIGITS: RangeInclusive<usize> = 9..=12;
+/// Country codes of two digits (ITU-T E.164). 1 and 7 have one digit, all others three.
+const TWO_DIGIT_COUNTRIES: [RangeInclusive<u8>; 13] = [
+    20..=20,
+    27..=27,
+    30..=34,
+    36..=36,
+    39..=41,
+    43..=49,
+    51..=58,
+    60..=66,
+    81..=82,
+    84..=84,
+    86..=86,
+    90..=95,
+    98..=98,
+];
+
+struct Phone<'a> {
+    country: Option<&'a str>,
+    national: &'a str,
+}
+
+impl<'a> Phone<'a> {
+    fn read(digits: &'a str) -> Option<Phone<'a>> {
+        let (country, national) = match (digits.len(), digits.as_bytes()) {
+            (13.., [b'0', b'0', b'1'..=b'9', ..]) => split_country(&digits[2..]),
+            (10..=12, [b'0', ..]) => (None, &digits[1..]),
+            (9 | 10, [b'2'..=b'9', ..]) => (None, digits),
+            // The trunk prefix 8: with a zero in Belarus and formerly Ukraine, alone in Russia and Kazakhstan.
+            (11, [b'8', b'0', ..]) => (None, &digits[2..]),
+            (11, [b'8', b'3' | b'4' | b'7'..=b'9', ..]) => (Some("7"), &digits[1..]),
+            (11.., [b'1'..=b'9', ..]) => split_country(digits),
+            _ => return None,
+        };
+        let is_phone = NATIONAL_DIGITS.contains(&national.len()) && !national.starts_with('0');
+        is_phone.then_some(Phone { country, national })
+    }
+}
+
+fn split_country(digits: &str) -> (Option<&str>, &str) {
+    let has_two = digits[..2].parse().is_ok_and(|code: u8| TWO_DIGIT_COUNTRIES.iter().any(|of| of.contains(&code)));
+    let length = match digits.as_bytes() {
+        [b'1' | b'7', ..] => 1,
+        _ if has_two => 2,
+        _ => 3,
+    };
+    (Some(&digits[..length]), &digits[length..])
+}
+
+/// The digits of a card or phone number. `None` if it has none, or has anything but digits and punctuation.
+pub fn digits(number: &str) -> Option<String> {
+    // Numbers copied from contact lists bring typographic dashes and invisible direction marks.
+    let is_punctuation = |sign: char| {
+        sign.is_whitespace()
+            || "+-()./".contains(sign)
+            || matches!(sign, '\u{200b}'..='\u{2015}' | '\u{202a}'..='\u{202e}')
+    };
+    // In "+44 (0)20…" the zero is dialled only within the country.
+    let dialled = if number.contains('+') { number.replacen("(0)", "", 1) } else { number.to_owned() };
+    let digits: String = dialled.chars().filter(|sign| !is_punctuation(*sign)).collect();
+    (!digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(digits)
+}
+
+/// Whether two texts are one card or phone number.
+pub fn same(one: &str, other: &str) -> bool {
+    let (Some(first), Some(second)) = (digits(one), digits(other)) else { return one == other };
+    match (Phone::read(&first), Phone::read(&second)) {
+        (Some(one), Some(other)) => {
+            one.national == other.national && one.country.zip(other.country).is_none_or(|(one, other)| one == other)
+        }
+        _ => first == second,
+    }
+}
+
+/// A key for indexes: numbers that are the [`same`] have the same ending. `None` for a text without [`digits`].
+pub fn ending(number: &str) -> Option<u32> {
+    let digits = digits(number)?;
+    digits[digits.len().saturating_sub(*NATIONAL_DIGITS.start())..].parse().ok()
+}
+
+/// Whether a stored number is just the digits of a card, so that nobody looks for it by other digits.
+pub fn is_plain_card(number: &str) -> bool {
+    let is_international = number.starts_with("00") && !number.starts_with("000");
+    number.bytes().all(|byte| byte.is_ascii_digit()) && !PLAIN_DIGITS.contains(&number.len()) && !is_international
+}
+
+/// The forms in which receipts may carry a stored number, itself included. For a phone without a country code, the
+/// codes 1, 7 and 380 are tried.
+pub fn spellings(number: &str) -> Vec<String> {
+    let mut all = vec![number.to_owned()];
+    let Some(digits) = digits(number).filter(|_| !is_plain_card(number)) else { return all };
+    if let Some(Phone { country, national }) = Phone::read(&digits) {
+        let countries = country.map_or(vec!["1", "7", "380"], |country| vec![country]);
+        all.extend(["", "0", "8", "80"].iter().chain(&countries).map(|prefix| format!("{prefix}{national}")));
+        all.extend(countries.iter().map(|country| format!("00{country}{national}")));
+    }
+    all.push(digits);
+    all.retain(|spelling| same(spelling, number));
+    all.sort_unstable();
+    all.dedup();
+    all
+}

@@ -1,0 +1,116 @@
+//! Whole balances as a store knows them: the root's last figure, and the store's own movements since.
+//!
+//! Points that are taken back may be part of the store's right. So a right above the whole balance is returned before
+//! anything more is spent, even while the root is unreachable.
+
+use domain::ledger::transfer::{Day, Slice, TransferCode};
+use domain::ledger::{AccountId, AccountKind, OperationId};
+
+use super::Subordinate;
+use crate::machine::book::space;
+use crate::machine::customer::pending_of;
+use crate::machine::log::{Act, Document};
+use crate::machine::{Now, first_of};
+
+/// Most unsent documents that are added to a figure of the root. With more, the store keeps its own figure.
+const UNSENT_COUNTED_MAX: usize = 1_024;
+
+impl Subordinate {
+    /// The whole balance in minor units; below zero if the customer owes something.
+    pub(super) fn balance(&self, wallet: AccountId) -> i64 {
+        self.told.get(&wallet).copied().unwrap_or_else(|| self.right_with_holds(wallet))
+    }
+
+    fn right_with_holds(&self, wallet: AccountId) -> i64 {
+        self.book.ledger.account(wallet.at(AccountKind::Escrow, self.me)).map_or(0, |right| right.balance())
+    }
+
+    fn set_balance(&mut self, wallet: AccountId, balance: i64) {
+        self.book.put(space::TOLD, &wallet.0.to_be_bytes(), &balance);
+        self.told.insert(wallet, balance);
+    }
+
+    pub(super) fn raise_balances_to_rights(&mut self) {
+        let low =
+            self.told.iter().filter(|(wallet, told)| wallet.has_lots() && **told < self.right_with_holds(**wallet));
+        for wallet in low.map(|(wallet, _)| *wallet).collect::<Vec<_>>() {
+            self.set_balance(wallet, self.right_with_holds(wallet));
+        }
+        if !self.told.is_empty() {
+            self.put_meta();
+        }
+    }
+
+    /// Take the root's figure, which includes this store's first `up_seen` documents.
+    pub(super) fn hear_balance(&mut self, wallet: AccountId, balance: i64, up_seen: Option<u64>) {
+        let unsent = self.up.from(up_seen.unwrap_or(self.up.end.next), UNSENT_COUNTED_MAX);
+        if unsent.len() == UNSENT_COUNTED_MAX && self.told.contains_key(&wallet) {
+            return;
+        }
+        let unsent: Vec<Document> = unsent.iter().filter_map(|entry| entry.read().ok()).collect();
+        let changes = unsent.iter().chain(self.waiting.values()).filter_map(|document| self.change_by(document));
+        let own = changes.filter(|(changed, _)| *changed == wallet);
+        let balance = own.fold(balance, |balance, (_, change)| balance.saturating_add(change));
+        self.set_balance(wallet, balance);
+    }
+
+    /// Write the document of a till's operation, and count it in the whole balance.
+    pub(super) fn write_counted(&mut self, document: Document, now: Now) {
+        let (Some((wallet, change)), Act::Move(transfer)) = (self.change_by(&document), &document.act) else {
+            return self.write(document, now);
+        };
+        // Without a figure of the root the balance is the right, from which a purchase is already captured.
+        if transfer.code != TransferCode::Purchase || self.told.contains_key(&wallet) {
+            self.set_balance(wallet, self.balance(wallet).saturating_add(change));
+        }
+        match transfer.code {
+            // The right goes first, so that the root finds the points free and no debt arises.
+            TransferCode::Clawback => self.return_excess(wallet, Some(OperationId(transfer.reference)), now),
+            TransferCode::TopUp if wallet.kind() == Some(AccountKind::Gift) => {
+                self.note_loaded(wallet, transfer.lot.expires_on);
+            }
+            _ => {}
+        }
+        self.write(document, now);
+    }
+
+    /// The wallet whose whole balance a document changes, and by how much.
+    fn change_by(&self, document: &Document) -> Option<(AccountId, i64)> {
+        let Act::Move(transfer) = &document.act else { return None };
+        let (account, change) = match transfer.code {
+            TransferCode::LeaseReturn => return None,
+            TransferCode::Clawback if transfer.lot.activates_on > document.stamp.day => {
+                (pending_of(transfer.debit)?, -transfer.amount)
+            }
+            TransferCode::Purchase | TransferCode::Clawback => (transfer.debit, -transfer.amount),
+            _ => (transfer.credit, transfer.amount),
+        };
+        Some((self.people.surviving(account.underlying().unwrap_or(account)), change))
+    }
+
+    /// Remember that a gift card was loaded, and its last day.
+    pub(super) fn note_loaded(&mut self, card: AccountId, valid_until: Day) {
+        if self.gift_cards.get(&card).is_none_or(|known| *known < valid_until) {
+            self.book.put(space::VALIDITY, &card.0.to_be_bytes(), &valid_until);
+            self.gift_cards.insert(card, valid_until);
+        }
+    }
+
+    /// The part of the right that the whole balance does not cover. Prepaid and credit wallets have none: nothing is
+    /// taken back from them, and they may go below zero.
+    pub(super) fn excess(&self, wallet: AccountId, day: Day) -> i64 {
+        let excess = self.right_with_holds(wallet).saturating_sub(self.balance(wallet));
+        if wallet.has_lots() && excess > 0 { excess.min(self.right(wallet, day)) } else { 0 }
+    }
+
+    /// Return that part to the root, starting with the lots that `accrual` made.
+    pub(super) fn return_excess(&mut self, wallet: AccountId, accrual: Option<OperationId>, now: Now) {
+        let excess = self.excess(wallet, now.moment.day);
+        if excess > 0 && self.agreed && !self.restored {
+            let right = wallet.at(AccountKind::Escrow, self.me);
+            let mut lots: Vec<Slice> = self.chosen(right, self.right(wallet, now.moment.day), now);
+            lots.sort_by_key(|lot| Some(lot.origin.operation()) != accrual);
+            self.give_back(right, wallet, excess, first_of(lots.into_iter(), excess), now);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! One phone number, however it was stored and however it is typed.
+
+use domain::tender::TenderKind;
+use messages::v1::till::{Answer, TillCommand};
+use processing::machine::root::Root;
+use serde_json::json;
+
+use super::steps::*;
+use super::{ask, pay, place};
+use crate::sandbox::{check, check_and, eventually};
+
+const STORED: &str = "+7 (916) 123-45-67";
+
+fn boris() -> String {
+    step(json!({"do": "account", "card": STORED, "pin": "4711", "opening": {"points": "0", "prepaid": "500"}}))
+}
+
+#[test]
+fn a_phone_is_one_customer_however_it_is_typed() {
+    let mut script = rules(json!({}), json!({})) + &boris();
+    script += &step(json!({"do": "crash", "node": "hq"}));
+    // An offline store takes the number for a new customer's.
+    let offline = step(json!({"do": "pay", "tender": "cash", "amount": "100"}));
+    script +=
+        &[store_link(false), goods(1), card("89161234567"), offline, store_link(true), has(STORED, "10")].concat();
+    for (typed, points) in [("8 (916) 123-45-67", "20"), ("9161234567", "30"), ("+79161234567", "40")] {
+        script += &[goods(1), card(typed), cash("a", points), has(typed, points)].concat();
+    }
+    script += &[goods(1), card("916.123.45.67")].concat();
+    script += &step(json!({"do": "burn", "points": "5", "expect": refusal("asks_pin")}));
+    script += &step(json!({"do": "answer", "pin": "4711", "expect": {"due": "95.00"}}));
+    script += &step(json!({"do": "account", "card": "8-916-123-45-67", "expect": {"ok": false}}));
+    script += &step(json!({"do": "account", "card": "+1 916 123 4567", "opening": {"points": "7"}}));
+    check(&[script, has("19161234567", "7"), has("79161234567", "40")].concat());
+}
+
+#[test]
+fn a_replaced_phone_is_refused_in_every_form_and_the_new_card_keeps_its_pin() {
+    check_and(&(boris() + &goods(1)), async |chain| {
+        let replace = |root: &mut Root, _| root.replace_card("9161234567", "5001");
+        chain.hq().expect("hq").accounts().ask(Vec::new(), replace).await.expect("an answer").expect("replaced");
+        let till = place("S1", 1);
+        for (number, code) in [("89161234567", "card_blocked"), ("5001", "asks_pin")] {
+            let refused = ask(chain, &till, pay(TenderKind::Prepaid, "100", number)).await.expect_err(code);
+            assert_eq!(refused.code(), code);
+        }
+        ask(chain, &till, TillCommand::Answer(Answer::Pin("4711".to_owned()))).await.expect("paid");
+    });
+}
+
+#[test]
+fn purchases_under_every_form_of_a_phone_count_towards_its_tier() {
+    let rules = rules(json!({"tiers": {"by": "points", "levels": [{"name": "Gold", "from": "20"}]}}), json!({}));
+    let bought = [goods(1), card("9161234567"), cash("a", "10"), goods(1), card("89161234567"), cash("b", "20")];
+    check_and(&(rules + &boris() + &bought.concat()), async |chain| {
+        let accounts = chain.hq().expect("hq").accounts();
+        let is_gold = |root: &mut Root, _| root.numbered("8 916 1234567", 9).pop().filter(|boris| boris.tier == "Gold");
+        eventually("the tier", super::DEADLINE, async || accounts.ask(Vec::new(), is_gold).await.ok()?).await;
+    });
+}
+
+#[test]
+fn all_forms_of_a_phone_share_its_daily_limit() {
+    let opened = step(json!({"do": "account", "card": STORED, "opening": {"prepaid": "500"}}));
+    check_and(&(opened + &goods(2)), async |chain| {
+        let limit = |root: &mut Root, _| root.update_customer(1, |boris| boris.cards[0].day_max = Some(10_000));
+        chain.hq().expect("hq").accounts().ask(Vec::new(), limit).await.expect("an answer").expect("limited");
+        let till = place("S1", 1);
+        ask(chain, &till, pay(TenderKind::Prepaid, "60", "9161234567")).await.expect("within the limit");
+        let over = ask(chain, &till, pay(TenderKind::Prepaid, "40.01", "89161234567")).await.expect_err("over it");
+        assert_eq!(over.code(), "card_limit");
+    });
+}

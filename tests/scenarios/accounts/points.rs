@@ -1,0 +1,115 @@
+//! Points after returns, wherever the right to spend them is, and the balance that receipts show.
+
+use domain::tender::TenderKind;
+use messages::v1::till::TillCommand;
+use processing::machine::Now;
+use processing::machine::root::{PeopleError, Root};
+use serde_json::{Value, json};
+
+use super::steps::*;
+use super::{DEADLINE, ask, balance, place};
+use crate::sandbox::{check, check_and};
+
+/// Anna earns 100 points with the sale "a", and shows her card again, so that the store gets the right to them.
+fn earned(programme: Value, points_now: &str) -> String {
+    let rules = rules(programme, json!({}));
+    [rules, goods(10), card(ANNA), cash("a", points_now), SETTLE.into(), card(ANNA), CANCEL.into()].concat()
+}
+
+fn back(id: &str, count: u32, points_now: &str) -> String {
+    let lines = json!([{"line": 1, "quantity": count.to_string()}]);
+    let expect = json!({"receipt.points.balance": points_now});
+    step(json!({"do": "return", "of": format!("@{id}"), "lines": lines, "tender": "cash", "expect": expect}))
+}
+
+fn burn(points: &str) -> String {
+    step(json!({"do": "burn", "points": points}))
+}
+
+fn burns_at_most(points: &str) -> String {
+    step(json!({"do": "burn", "expect": {"taken.amount": super::money(points)}}))
+}
+
+#[test]
+fn points_of_returned_goods_cannot_be_spent_online_or_offline() {
+    for (clawback, up) in [("owe", true), ("reduce_refund", false), ("forgive", false)] {
+        let earned = earned(json!({"clawback": clawback}), "150");
+        let spend = [goods(2), card(ANNA), burns_at_most("50"), CANCEL.into()].concat();
+        check(&[earned, store_link(up), back("a", 10, "50"), spend, store_link(true), has(ANNA, "50")].concat());
+    }
+}
+
+#[test]
+fn points_held_by_an_open_receipt_during_a_return_elsewhere_are_not_spent_later() {
+    let held = [earned(json!({}), "150"), goods(2), card(ANNA), burn("150")].concat();
+    let returned = [open_till("S2", 1), back("a", 10, "50"), first_till()].concat();
+    check(&[held, returned, step(json!({"do": "give_back"})), burns_at_most("50")].concat());
+}
+
+#[test]
+fn points_that_are_earned_or_put_back_repay_a_debt_first() {
+    let spent = [earned(json!({}), "150"), goods(2), card(ANNA), burn("150"), cash("b", "5")].concat();
+    let owing = [back("a", 10, "0"), goods(3), card(ANNA), cash("c", "0")].concat();
+    check(&[spent, owing, back("b", 2, "80"), has(ANNA, "80")].concat());
+}
+
+#[test]
+fn receipts_show_the_points_after_a_return() {
+    for up in [true, false] {
+        let sold = [rules(json!({"clawback": "owe"}), json!({})), goods(10), card(ANNA), cash("a", "150")].concat();
+        let later = [goods(1), card(ANNA), cash("b", "150"), back("a", 2, "130")].concat();
+        check(&[sold, store_link(up), back("a", 1, "140"), later, store_link(true), has(ANNA, "130")].concat());
+    }
+}
+
+#[test]
+fn a_return_takes_no_other_points_for_those_that_are_pending_or_beyond_the_budget() {
+    check(&[earned(json!({"activation_days": 5}), "50"), back("a", 4, "50"), has(ANNA, "50")].concat());
+    let budget = json!({"campaigns": [{"id": 1, "name": "Small", "budget": "10"}]});
+    let returned = step(json!({"do": "return", "of": "@a", "lines": [], "tender": "cash"}));
+    check(&[earned(budget, "150"), has(ANNA, "50"), returned, has(ANNA, "50")].concat());
+}
+
+#[test]
+fn every_purchase_moves_the_expiry_after_activity() {
+    let earned = earned(json!({"expiry": {"after_activity_days": 10}}), "150");
+    let active = [on_june(9), goods(1), card(ANNA), cash("b", "160")].concat();
+    check(&[earned, active, on_june(19), has(ANNA, "160"), on_june(20), has(ANNA, "50")].concat());
+}
+
+#[test]
+fn an_offline_store_rewards_a_first_purchase_once() {
+    let give = json!({"receipt": {"points": "30"}});
+    let welcome = json!({"earn": [{"name": "Welcome", "campaign": 1, "give": give, "when": {"first_purchase": true}}]});
+    let first = [rules(welcome, json!({})), goods(1), card(ANNA), store_link(false), cash("a", "80")].concat();
+    check(&[first, goods(1), card(ANNA), cash("b", "80")].concat());
+}
+
+#[test]
+fn a_return_finds_the_points_after_a_merge_which_can_be_undone_for_30_days() {
+    let other = step(json!({"do": "account", "card": "5001", "opening": {"points": "7"}}));
+    check_and(&(earned(json!({}), "150") + &other), async |chain| {
+        let (accounts, till) = (chain.hq().expect("hq").accounts(), place("S1", 1));
+        let merge = accounts.ask(Vec::new(), |root, now| root.merge_customers(1, 2, now)).await;
+        let merge = merge.expect("an answer").expect("merged");
+        let sales = till::records::receipts(&chain.till(&till.0, till.1).expect("a till").database, 0, 1).await;
+        let of = Some(sales.expect("the sale")[0].receipt.uid);
+        ask(chain, &till, TillCommand::Return { of, lines: Vec::new(), tender: TenderKind::Cash }).await.expect("back");
+        chain.settle(DEADLINE).await.expect("settled");
+        assert_eq!(balance(chain, "5001").await, "57.00");
+        for (days, expected) in [(31, Err(PeopleError::TooLate)), (30, Ok(()))] {
+            let undo = move |root: &mut Root, mut now: Now| {
+                now.moment.day += days;
+                root.unmerge(merge, now)
+            };
+            assert_eq!(accounts.ask(Vec::new(), undo).await.expect("an answer"), expected);
+        }
+    });
+}
+
+#[test]
+fn points_of_exchanged_goods_do_not_pay_for_the_new_ones() {
+    let exchange = step(json!({"do": "exchange", "of": "@a", "lines": []}));
+    let sale = [goods(12), card(ANNA), burns_at_most("50"), cash("b", "115")].concat();
+    check(&[earned(json!({}), "150"), exchange, sale, has(ANNA, "115")].concat());
+}
