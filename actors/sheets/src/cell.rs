@@ -17,7 +17,7 @@ use rust_decimal::prelude::ToPrimitive;
 use unicode_normalization::{UnicodeNormalization, is_nfc};
 
 use crate::excerpt;
-pub use date::date;
+pub use date::{DateOrder, date};
 pub use number::Decimals;
 use number::{Number, is_digits, unsigned};
 

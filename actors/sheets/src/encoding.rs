@@ -3,11 +3,15 @@
 use std::io::Read;
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Encoding, IBM866, KOI8_U, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1251};
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
 /// Bytes of non-ASCII words that are enough to tell an encoding.
 const SAMPLE_BYTES_MAX: usize = 16 << 10;
+/// With fewer non-ASCII bytes than this, Western and Cyrillic code pages are preferred.
+const STATISTICS_BYTES_MIN: usize = 40;
+/// KOI8 is rare and has its letters in the same bytes as windows-1251, so it must win clearly.
+const KOI8_HANDICAP: i32 = 12;
 
 /// The encoding that the start of a file shows: by a byte order mark, or by the zero bytes of UTF-16.
 pub(crate) fn evident(start: &[u8]) -> Option<&'static Encoding> {
@@ -53,13 +57,44 @@ impl Sample {
     }
 
     pub(crate) fn legacy_encoding(&self) -> &'static Encoding {
-        // A few words are too little for statistics, so the detector gets a hint: accented letters stand among ASCII
-        // ones, Cyrillic letters among each other.
-        let pairs =
-            |next: fn(&u8) -> bool| self.0.windows(2).filter(|pair| !pair[0].is_ascii() && next(&pair[1])).count();
-        let is_cyrillic = pairs(|byte| !byte.is_ascii()) > pairs(u8::is_ascii_alphabetic);
+        // A no-break space in an amount is the commonest letter of cp866.
+        let mut bytes = [b" ", &self.0[..], b" "].concat();
+        bytes.dedup_by(|byte, before| *byte == 0xA0 && before.is_ascii_digit());
         let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
-        detector.feed(&self.0, false);
-        detector.guess(Some(if is_cyrillic { b"ru" } else { b"fr" }), Utf8Detection::Deny)
+        detector.feed(&bytes, true);
+        let is_enough = bytes.iter().filter(|byte| !byte.is_ascii()).count() >= STATISTICS_BYTES_MIN;
+        let guess = detector.guess((!is_enough).then_some(b"fr"), Utf8Detection::Deny);
+        // The detector is made for prose. It misreads a few words, and takes names in capitals for KOI8 or Greek.
+        if !is_non_latin(&bytes) || (is_enough && !guess.is_single_byte()) {
+            return guess;
+        }
+        let pages = [(KOI8_U, -KOI8_HANDICAP), (IBM866, 0), (WINDOWS_1251, 0)].into_iter();
+        let best = pages.max_by_key(|(page, head_start)| cyrillic_score(&page.decode(&bytes).0) + head_start);
+        best.map_or(guess, |(page, _)| page)
     }
+}
+
+/// Accented letters stand among ASCII ones, letters of other scripts among each other.
+fn is_non_latin(bytes: &[u8]) -> bool {
+    let vote = |around: &[u8]| match *around {
+        [_, byte, _] if byte.is_ascii() => 0,
+        [before, _, after] if before.is_ascii_alphabetic() || after.is_ascii_alphabetic() => -1,
+        // Alone, these are the units г, л and м of windows-1251.
+        [_, 0xE3 | 0xEB | 0xEC, _] | [_, _, 0x80..=0xFF] => 1,
+        _ => 0,
+    };
+    bytes.windows(3).map(vote).sum::<i32>() > 0
+}
+
+/// How much a text looks like Russian or Ukrainian: frequent letters count for it, stray signs and capitals against.
+fn cyrillic_score(text: &str) -> i32 {
+    let score = |(before, letter): (char, char)| match letter.to_lowercase().next().unwrap_or(letter) {
+        _ if letter.is_ascii() => 0,
+        _ if letter.is_uppercase() && before.is_lowercase() => -2,
+        'о' | 'а' | 'е' | 'и' | 'і' | 'н' | 'т' | 'с' | 'р' | 'л' | 'к' => 3,
+        'а'..='я' | 'ё' | 'ї' | 'є' | 'ґ' => 1,
+        '«' | '»' | '№' | '–' | '’' | '\u{a0}' => 0,
+        _ => -4,
+    };
+    text.chars().zip(text.chars().skip(1)).map(score).sum()
 }

@@ -8,12 +8,13 @@ use std::path::Path;
 use domain::validation::Mistake;
 use domain::{mistake, require};
 
+use crate::cell::DateOrder;
 use crate::delimited::Delimited;
 use crate::header::Header;
 use crate::workbook::{XlsBook, XlsxBook};
 use crate::{Decimals, FILE_BYTES_MAX, Row, excerpt, too_large, unreadable};
 
-/// The header and the decimal mark are looked for in this many first rows.
+/// The header, the decimal mark and the order of dates are looked for in this many first rows.
 const SAMPLE_ROWS_MAX: usize = 1_000;
 const SAMPLE_BYTES_MAX: usize = 1 << 20;
 /// Most worksheets that are searched for a header.
@@ -63,6 +64,7 @@ struct Layout {
     source: Source,
     header: Header,
     decimals: Decimals,
+    date_order: DateOrder,
     /// Rows that are as wide as the header; 0 for a single column, which any wrong separator gives.
     regular_rows: usize,
 }
@@ -84,7 +86,8 @@ impl Layout {
             sample.extend((!row.is_empty()).then(|| row.clone()));
         }
         let Some(header) = Header::find(&sample, known) else { return Ok(None) };
-        let seen = Decimals::of(sample.iter().filter(|row| row.number() > header.end).flat_map(Row::cells));
+        let cells = || sample.iter().filter(|row| row.number() > header.end).flat_map(Row::cells);
+        let (seen, date_order) = (Decimals::of(cells()), DateOrder::of(cells()));
         let decimals = match source {
             // Semicolons come from a computer set to the decimal comma, whatever some cells have.
             Source::Csv { separator: ';', .. } if seen == Decimals::Point => Decimals::Unknown,
@@ -93,7 +96,7 @@ impl Layout {
             Source::Workbook { .. } => Decimals::Unknown,
         };
         let regular_rows = sample.iter().filter(|row| row.width > 1 && row.width == header.row.width).count();
-        Ok(Some(Layout { index, source, header, decimals, regular_rows }))
+        Ok(Some(Layout { index, source, header, decimals, date_order, regular_rows }))
     }
 
     /// The first worksheet with known names, or the separator that gives the most of them.
@@ -180,6 +183,10 @@ impl Sheet {
 
     pub fn decimals(&self) -> Decimals {
         self.layout.decimals
+    }
+
+    pub fn date_order(&self) -> DateOrder {
+        self.layout.date_order
     }
 
     /// Read the next row, skipping empty rows and repeated headers. False at the end; an error ends the reading too.

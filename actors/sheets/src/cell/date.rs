@@ -23,6 +23,31 @@ const MONTHS: [&str; 12] = [
 /// Two-digit years below this are of the 2000s, as in Excel.
 const CENTURY_PIVOT: i32 = 30;
 
+/// Whether a file writes `31/01/2026` or `01/31/2026`, by its dates that have only one reading.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DateOrder {
+    DayFirst,
+    MonthFirst,
+    /// The file has neither, or both.
+    Unknown,
+}
+
+impl DateOrder {
+    pub(crate) fn of<'a>(cells: impl Iterator<Item = &'a str>) -> DateOrder {
+        let mut orders = cells.filter_map(|cell| {
+            let mut parts = cell.split(['/', ' ']);
+            let (first, second, year) = (parts.next()?, parts.next()?, parts.next()?);
+            match (first.parse::<u8>().ok()?, second.parse::<u8>().ok()?) {
+                _ if !cell.contains('/') => None,
+                (13.., _) => date_of(year, second, first).map(|_| DateOrder::DayFirst),
+                (_, 13..) => date_of(year, first, second).map(|_| DateOrder::MonthFirst),
+                _ => None,
+            }
+        });
+        orders.next().filter(|first| orders.all(|order| order == *first)).unwrap_or(DateOrder::Unknown)
+    }
+}
+
 fn month_named(word: &str) -> Option<u32> {
     (1..).zip(MONTHS).find(|(_, names)| names.split(' ').any(|name| word.starts_with(name))).map(|(month, _)| month)
 }
@@ -38,8 +63,8 @@ fn date_of(year: &str, month: &str, day: &str) -> Option<NaiveDate> {
 }
 
 /// `2026-01-31`, `31.01.2026`, `1/31/2026`, `31 января 2026 г.` or `Jan 31, 2026`; a time after it is ignored.
-/// `01/02/2026` is refused: it has two readings.
-pub fn date(cell: &str) -> Result<NaiveDate, Mistake> {
+/// `01/02/2026` is refused unless the order is known.
+pub fn date(cell: &str, order: DateOrder) -> Result<NaiveDate, Mistake> {
     let text = folded(cell);
     let parts: Vec<&str> = text.split(['-', '.', '/', ',', ' ']).filter(|part| !part.is_empty()).take(3).collect();
     let [first, second, third] = parts[..] else { return Err(refused("bad-date", cell)) };
@@ -49,7 +74,11 @@ pub fn date(cell: &str) -> Result<NaiveDate, Mistake> {
     } else {
         match (date_of(third, second, first), date_of(third, first, second)) {
             (day_first, _) if text.starts_with(&format!("{first}.{second}.")) => day_first,
-            (Some(one), Some(other)) if one != other => return Err(refused("bad-cell-date-order", cell)),
+            (Some(one), Some(other)) if one != other => match order {
+                DateOrder::DayFirst => Some(one),
+                DateOrder::MonthFirst => Some(other),
+                DateOrder::Unknown => return Err(refused("bad-cell-date-order", cell)),
+            },
             (day_first, month_first) => day_first.or(month_first),
         }
     };

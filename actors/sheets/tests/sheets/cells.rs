@@ -70,9 +70,15 @@ fn rates_units_and_answers_are_read_in_three_languages() {
 }
 
 #[test]
-fn a_date_with_two_readings_is_refused() {
+fn a_date_with_two_readings_is_refused_unless_the_file_settles_it() {
+    for (others, read) in
+        [("13/1/2026", "2026-02-01"), ("1/13/2026", "2026-01-02"), ("1/13/2026\n13/1/2026", "bad-cell-date-order")]
+    {
+        let order = super::open(format!("born\n{others}")).unwrap().date_order();
+        check(|text| cell::date(text, order), &[(read, "01/02/2026")]);
+    }
     check(
-        cell::date,
+        |text| cell::date(text, cell::DateOrder::Unknown),
         &[
             (
                 "2026-01-31",

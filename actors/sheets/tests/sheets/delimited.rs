@@ -15,15 +15,18 @@ fn utf16(text: &str, order: fn(u16) -> [u8; 2]) -> Vec<u8> {
 #[test]
 fn the_encoding_is_detected_and_named() {
     let russian =
-        "Сыр|Чай|Молоко|ХЛЕБ БЕЛЫЙ|МОЛОКО|САХАР|хлеб|вода|Пиво светлое 0,5 л|Яйцо С1|Ёрш|Coca-Cola 1 л|Кофе Jacobs";
+        "Сыр|Чай|Молоко|ХЛЕБ БЕЛЫЙ|МОЛОКО|САХАР|хлеб|вода|Пиво светлое 0,5 л|Яйцо С1|Ёрш для посуды|Кофе Jacobs";
     let mut wrong = Vec::new();
     for (encoding, names) in [
         (UTF_8, russian),
         (WINDOWS_1251, russian),
         (IBM866, russian),
-        (WINDOWS_1251, "Хліб|Сіль|Їжа для котів|Олія «Соняшник» №1"),
+        (WINDOWS_1251, "Coca-Cola 1 л|Сыр 1\u{a0}000\u{a0}000 р.|Хліб|Сіль|Їжа для котів|Олія «Соняшник» №1"),
         (KOI8_U, "Молоко пастеризованное"),
-        (WINDOWS_1252, "Café|Crème brûlée|Größe|Jalapeño|Müsli|Tea £2|Ben’s|5 €|Thé à la menthe|Açúcar|Maçã|a\u{a0}b"),
+        (
+            WINDOWS_1252,
+            "Café|Crème brûlée|Größe|Jalapeño|Müsli|Tea £2|Ben’s|5\u{a0}€|Thé à la menthe|Açúcar|Maçã|a\u{a0}b",
+        ),
     ] {
         for name in names.split('|') {
             let mut sheet = open(encoding.encode(&format!("code;name\r\n1;{name}\r\n")).0).unwrap();
