@@ -19,17 +19,21 @@ fn notepad(text: &str) -> [Vec<u8>; 2] {
 #[test]
 fn settings_are_read_in_unicode_and_refused_in_a_code_page() {
     let folder = tempfile::tempdir().expect("a temporary folder");
+    let hq = |arguments: &[&str]| {
+        let output = Command::new(binary("hq-node")).current_dir(&folder).args(arguments).output().unwrap();
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+    };
+    // An import creates the database.
+    std::fs::write(folder.path().join("items.csv"), "code,name,price,vat\nA,Tea,1,10\n").unwrap();
+    hq(&["import", "items", "items.csv", "--data", "Ромашка"]);
     let put = |toml: &[u8], json: &[u8]| {
         std::fs::write(folder.path().join("hq.toml"), toml).unwrap();
         std::fs::write(folder.path().join("text.json"), json).unwrap();
-        let arguments = ["till-settings", "put", "receipt_text", "text.json", "--config", "hq.toml"];
-        let output = Command::new(binary("hq-node")).current_dir(&folder).args(arguments).output().unwrap();
-        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+        hq(&["till-settings", "put", "receipt_text", "text.json", "--config", "hq.toml"])
     };
     let (toml, json) = (notepad("data = \"Ромашка\"\nlisten = \"127.0.0.1:0\"\n"), notepad("{\"columns\": 32}\n"));
     assert_eq!(put(&toml[0], &json[0]), "receipt_text: changed\n");
     assert_eq!(put(&toml[1], &json[1]), "receipt_text: unchanged\n");
-    assert!(folder.path().join("Ромашка").is_dir());
     for refused in [put(&[b"name = \"", ANSI_NAME, b"\""].concat(), &json[0]), put(&toml[0], ANSI_NAME)] {
         assert!(refused.contains("line 1 is not UTF-8 (it looks like windows-1251)"), "{refused}");
     }
