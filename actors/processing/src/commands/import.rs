@@ -11,7 +11,7 @@ use crate::desk::english;
 use crate::desk::import::{self, Choices, Report, column_and_field, explained};
 
 /// Rows in one block of the book, well within a block's size limit.
-const ROWS_PER_BLOCK: usize = 20_000;
+const ROWS_PER_BLOCK: usize = 5_000;
 
 #[derive(Debug, clap::Args)]
 pub struct Import {

@@ -97,7 +97,7 @@ impl Entry {
                 }
             }
             Field::Birthday => {
-                let of_date = || cell::date(text).map(|date| (date.month(), date.day()));
+                let of_date = || cell::date(text, sheet.date_order()).map(|date| (date.month(), date.day()));
                 self.birthday = Some(Some(birthday(text).map_or_else(of_date, Ok)?));
             }
             Field::Blocked => self.blocked = Some(cell::flag(text)?),
@@ -105,7 +105,7 @@ impl Entry {
             Field::Points => self.balances.push((Wallet::Points, amount()?)),
             Field::Prepaid => self.balances.push((Wallet::Prepaid, amount()?)),
             Field::GiftBalance => self.balances.push((Wallet::Gift, amount()?)),
-            Field::ValidUntil => self.valid_until = Some(day_of(cell::date(text)?)),
+            Field::ValidUntil => self.valid_until = Some(day_of(cell::date(text, sheet.date_order())?)),
         }
         Ok(())
     }
