@@ -4,6 +4,7 @@
 mod accounts;
 mod catalogue;
 mod discounts;
+mod exchange;
 mod first;
 mod marks;
 mod payment;

@@ -16,7 +16,7 @@ use runtime::claim::{Claim, ClaimError};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::logging::{self, LogForm, LogTo};
-use till::{DeviceFactory, SagaStep, StepHook, TillSettings, UnknownOperators};
+use till::{DeviceFactory, FiscalLight, SagaStep, StepHook, TillSettings, UnknownOperators};
 use tokio::sync::watch;
 use web::ops::OpsToken;
 use web::rights::Role;
@@ -148,6 +148,8 @@ async fn start_till(
     screen: Option<(ScreenOptions, watch::Sender<bool>)>,
 ) -> anyhow::Result<TillNode> {
     let mut till = TillSettings::new(settings.store.clone(), own.number);
+    till.fiscal_light =
+        if matches!(own.fiscal, PortAddress::Memory) { FiscalLight::NoDevice } else { FiscalLight::Checked };
     if own.unknown_operators {
         till.unknown_operators = UnknownOperators::Allow;
     }

@@ -111,6 +111,11 @@ impl Window {
             parked: 0,
             account: None,
             disk_percent: None,
+            closed: None,
+            returned: None,
+            exchange: None,
+            approval: None,
+            unsettled: None,
         }
     }
 

@@ -24,6 +24,7 @@ pub mod money;
 pub mod quantity;
 pub mod reason;
 pub mod receipt;
+pub mod refund;
 pub mod refusal;
 pub mod returns;
 pub mod rights;

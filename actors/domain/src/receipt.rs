@@ -27,7 +27,8 @@ use serde::{Deserialize, Serialize};
 use crate::allocation;
 use crate::claims::Claims;
 use crate::ids::{ItemCode, OperatorNumber};
-use crate::money::Money;
+use crate::money::{Money, Price};
+use crate::quantity::Quantity;
 use crate::rights::Right;
 use crate::rounding::{self, CashRounding};
 use crate::tender::TenderKind;
@@ -39,6 +40,7 @@ mod event;
 pub mod off;
 mod payment;
 mod pricing;
+mod undo;
 
 pub use decide::Input;
 pub use event::{
@@ -95,12 +97,13 @@ pub struct Receipt {
     approvals: Vec<Approval>,
     claims: Claims,
     voids: Money,
+    reductions: BTreeMap<u32, (Quantity, Money)>,
     /// VAT has been added to the lines; their prices exclude it.
     taxed: bool,
     /// Indexes of tenders that were at least partly reversed.
     reversed: BTreeSet<usize>,
     /// The price at which each catalogue item was first entered on this receipt.
-    prices: BTreeMap<ItemCode, (Money, VatRate)>,
+    prices: BTreeMap<ItemCode, (Price, VatRate)>,
 }
 
 impl Receipt {
@@ -126,6 +129,7 @@ impl Receipt {
             approvals: Vec::new(),
             claims: Claims::default(),
             voids: Money::ZERO,
+            reductions: BTreeMap::new(),
             taxed: false,
             reversed: BTreeSet::new(),
             prices: BTreeMap::new(),
@@ -226,6 +230,11 @@ impl Receipt {
         &self.claims
     }
 
+    /// The quantity and amount that partial voids took off, by line number.
+    pub fn reductions(&self) -> &BTreeMap<u32, (Quantity, Money)> {
+        &self.reductions
+    }
+
     /// Total of everything that was voided.
     pub fn voids(&self) -> Money {
         self.voids
@@ -300,7 +309,13 @@ impl Receipt {
             Event::QuantityChanged { line, quantity, amount, vat }
             | Event::LinePartVoided { line, quantity, amount, vat, .. } => {
                 // Reducing a line counts as a void.
-                self.voids += self.lines[index(*line)].less_by(*amount).max(Money::ZERO);
+                let before = &self.lines[index(*line)];
+                let voided = before.less_by(*amount).max(Money::ZERO);
+                self.voids += voided;
+                if *quantity < before.quantity {
+                    let sum = self.reductions.entry(*line).or_insert((Quantity::ZERO, Money::ZERO));
+                    *sum = (sum.0 + (before.quantity - *quantity), sum.1 + voided);
+                }
                 self.lines[index(*line)].quantity = *quantity;
                 self.put(&Priced { line: *line, discount: Money::ZERO, amount: *amount, vat: *vat }, OffBy::Hand);
             }
@@ -315,10 +330,11 @@ impl Receipt {
                 self.discounts.retain(|before| before.line.is_none() || before.line != discount.line);
                 self.discounts.push(discount.clone());
             }
+            Event::DiscountRemoved { line } => self.discounts.retain(|discount| discount.line != *line),
             Event::Repriced { lines } => lines.iter().for_each(|priced| self.put(priced, OffBy::Hand)),
             Event::PriceChanged { line, price, amount, vat, .. } => {
                 let changed = self.line_mut(*line);
-                (changed.price, changed.source) = (*price, LineSource::OpenPrice);
+                (changed.price, changed.source) = (Price::from(*price), LineSource::OpenPrice);
                 self.put(&Priced { line: *line, discount: Money::ZERO, amount: *amount, vat: *vat }, OffBy::Hand);
             }
             Event::CustomerIdentified { number } => {
@@ -338,11 +354,8 @@ impl Receipt {
                 lines.iter().for_each(|priced| self.put(priced, OffBy::Points));
                 self.burn = None;
             }
-            Event::TenderUndone { tender } => {
-                self.tendered -= self.tenders[*tender].amount;
-                self.tenders[*tender].amount = Money::ZERO;
-                self.state = if self.tendered.is_zero() { State::Open } else { State::Paying };
-            }
+            Event::TenderUndone { tender } => self.undo_tender(*tender),
+            Event::TenderRemoved { tender } => self.remove_tender(*tender),
             Event::AgeConfirmed { years } => self.age_confirmed = self.age_confirmed.max(*years),
             Event::Approved(approval) => self.approvals.push(approval.clone()),
             Event::Claimed { claim } => self.claims.claim(claim.clone()),

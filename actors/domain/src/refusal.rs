@@ -10,6 +10,7 @@ use crate::quantity::Quantity;
 use crate::reason::Reason;
 use crate::rights::Right;
 use crate::tender::TenderKind;
+use crate::vat::VatRate;
 use crate::word::word_of;
 
 /// A refusal changes nothing.
@@ -27,8 +28,8 @@ pub enum Refusal {
     PinWait { seconds: i64 },
     #[error("too many wrong PINs: a supervisor must unlock this operator")]
     PinBlocked,
-    #[error("{0} may not do this")]
-    MissingRight(Right),
+    #[error("{name} may not do this ({right}): ask somebody who may")]
+    MissingRight { name: String, right: Right },
     #[error("the till is locked by {0}")]
     Locked(String),
     #[error("you cannot approve your own request")]
@@ -101,7 +102,7 @@ pub enum Refusal {
     WeightNeeded,
     #[error("several items have the name {0}: choose by code")]
     AmbiguousName(String),
-    #[error("line {0} is one marked unit: scan each unit by itself")]
+    #[error("line {0} is one marked unit or gift card: scan each one separately")]
     OneUnit(u32),
     #[error("this unit is on the receipt already")]
     MarkTwice,
@@ -131,6 +132,8 @@ pub enum Refusal {
     ScaleOverload,
     #[error("this is not sold by weight")]
     NotWeighed,
+    #[error("{name} cannot be sold: the fiscal device has no VAT rate \"{rate}\"; put it aside")]
+    VatRateMissing { name: String, rate: VatRate },
 
     // Discounts and customers.
     #[error("no discount may be taken from this")]
@@ -139,6 +142,8 @@ pub enum Refusal {
     DiscountTooLarge,
     #[error("a receipt has at most {DISCOUNTS_MAX} discounts")]
     TooManyDiscounts,
+    #[error("there is no discount to take off")]
+    NoDiscount,
     #[error("this is not the number of a card or a phone")]
     NotACustomer,
     #[error("whose points? Enter the number of the card or the phone first")]
@@ -181,6 +186,8 @@ pub enum Refusal {
     ParkedTaken(TillId),
     #[error("that receipt is not in this till, and the store cannot be reached")]
     ParkedUnreachable,
+    #[error("a parked receipt waits for the terminal's answer: recall and settle it first")]
+    PaymentParked,
 
     // Money.
     #[error("the receipt has no lines to pay for")]
@@ -208,6 +215,8 @@ pub enum Refusal {
     PaymentNotReversed,
     #[error("this is the last line: cancel the receipt instead")]
     LastLine,
+    #[error("there is no payment to undo; to reverse a terminal's payment, cancel the receipt")]
+    NothingToUndo,
 
     // Returns.
     #[error("receipt {0} is not known")]
@@ -234,6 +243,16 @@ pub enum Refusal {
     ReturnTooLate { days: u32 },
     #[error("only {left} of this sale can still come back")]
     ReturnOverSale { left: Money },
+    #[error("goods are being taken back on this receipt: finish or cancel that first")]
+    ExchangeOpen,
+    #[error("no goods are being taken back on this receipt")]
+    NoExchange,
+    #[error("{0} is not bought back: return it by its receipt")]
+    NotBoughtBack(String),
+    #[error("only a sale of this shift without returns, spent points or gift cards can be corrected: make a return")]
+    NotCorrectable,
+    #[error("the sale was already paid this way")]
+    SameTender,
 
     // The fiscal device.
     #[error("the last receipt waits for the fiscal device: put the device right and go on")]
@@ -254,11 +273,13 @@ pub struct Facts {
     pub amount: Option<Money>,
     pub number: Option<i64>,
     pub reason: Option<Reason>,
+    /// Of a person or an item.
+    pub name: Option<String>,
 }
 
 impl Refusal {
     pub fn facts(&self) -> Facts {
-        let (mut amount, mut number, mut reason) = (None, None, None);
+        let (mut amount, mut number, mut reason, mut name) = (None, None, None, None);
         match self {
             Refusal::NotEnoughCash { drawer: sum }
             | Refusal::BurnTooMuch { max: sum }
@@ -271,9 +292,10 @@ impl Refusal {
             Refusal::Printer(why) | Refusal::Scale(why) | Refusal::Terminal(why) | Refusal::Fiscal(why) => {
                 reason = Some(why.clone());
             }
+            Refusal::MissingRight { name: of, .. } | Refusal::NotBoughtBack(of) => name = Some(of.clone()),
             _ => {}
         }
-        Facts { amount, number, reason }
+        Facts { amount, number, reason, name }
     }
 
     /// The name of the rule: never changes, whatever the sentence says.

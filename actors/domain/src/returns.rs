@@ -9,7 +9,7 @@
 use rust_decimal::Decimal;
 
 use crate::ids::ItemCode;
-use crate::money::Money;
+use crate::money::{Money, Price};
 use crate::quantity::{Quantity, Unit};
 use crate::receipt::off::Off;
 use crate::receipt::{LineSource, LineTraits, Mark, NewLine};
@@ -25,7 +25,7 @@ pub struct SoldLine {
     pub name: String,
     pub quantity: Quantity,
     pub unit: Unit,
-    pub price: Money,
+    pub price: Price,
     pub off: Vec<Off>,
     pub amount: Money,
     pub vat_rate: VatRate,
@@ -84,6 +84,10 @@ impl SoldLine {
 
     /// The share of `sum` that belongs to the first `quantity` of the line.
     pub fn up_to(&self, quantity: Quantity, sum: Money) -> Money {
+        if self.price.exact().is_none() && quantity < self.quantity {
+            // Equal shares in whole pennies would refund the first screws of 0.035 at 0.03 and the last at 0.04.
+            return rounding::to_money(sum.to_decimal() * quantity.to_decimal() / self.quantity.to_decimal());
+        }
         up_to(self.quantity, quantity, sum)
     }
 
@@ -175,7 +179,7 @@ mod tests {
             name: "Shampoo".to_owned(),
             quantity: quantity.parse().expect("quantity"),
             unit: Unit::Piece,
-            price: Money::from_minor(3990),
+            price: Price::from_minor(3990),
             off: Vec::new(),
             amount,
             vat_rate,

@@ -114,13 +114,27 @@ impl Permissions {
 
     /// Whether `asked` is allowed.
     pub fn allow(&self, asked: Asked) -> bool {
-        self.rights.contains(&asked.right())
-            && match asked {
-                Asked::Right(_) | Asked::Given { .. } => true,
-                Asked::Discount { hundredths } => hundredths <= self.discount_hundredths_max,
-                Asked::Voids { sum } => sum <= self.voids_max,
-                Asked::ReturnsWithoutReceipt { sum } => sum <= self.returns_without_receipt_max,
+        let has_right = self.rights.contains(&asked.right());
+        match asked {
+            Asked::Right(_) | Asked::Given { .. } => has_right,
+            Asked::SettleBySlip => has_right || self.rights.contains(&Right::Approve),
+            Asked::Discount { hundredths } => has_right && hundredths <= self.discount_hundredths_max,
+            Asked::Voids { sum } => has_right && sum <= self.voids_max,
+            Asked::ReturnsWithoutReceipt { sum } => has_right && sum <= self.returns_without_receipt_max,
+        }
+    }
+
+    /// The most of the same kind as `asked` that is allowed. `None`: the right is missing, or has no limit.
+    pub fn limit(&self, asked: Asked) -> Option<Asked> {
+        let most = match asked {
+            Asked::Discount { .. } => Asked::Discount { hundredths: self.discount_hundredths_max },
+            Asked::Voids { .. } => Asked::Voids { sum: self.voids_max },
+            Asked::ReturnsWithoutReceipt { .. } => {
+                Asked::ReturnsWithoutReceipt { sum: self.returns_without_receipt_max }
             }
+            Asked::Right(_) | Asked::Given { .. } | Asked::SettleBySlip => return None,
+        };
+        self.allow(most).then_some(most)
     }
 }
 
@@ -146,6 +160,8 @@ pub enum Asked {
         gift_load: Money,
         operations: u32,
     },
+    /// Say by its slip what a terminal did. Every supervisor may, because the slip is proof.
+    SettleBySlip,
 }
 
 impl Asked {
@@ -156,6 +172,7 @@ impl Asked {
             Asked::Voids { .. } => Right::VoidLines,
             Asked::ReturnsWithoutReceipt { .. } => Right::ReturnWithoutReceipt,
             Asked::Given { .. } => Right::GiveOverLimit,
+            Asked::SettleBySlip => Right::ResolveConflict,
         }
     }
 }
@@ -184,8 +201,7 @@ impl Grant {
                     Asked::Given { put_back: granted_back, gift_load: granted_load, operations: granted },
                     Asked::Given { put_back, gift_load, operations },
                 ) => put_back <= granted_back && gift_load <= granted_load && operations <= granted,
-                (Asked::Right(granted), Asked::Right(right)) => granted == right,
-                _ => false,
+                (granted, asked) => granted == asked,
             }
     }
 }

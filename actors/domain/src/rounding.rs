@@ -4,7 +4,7 @@ use rust_decimal::prelude::ToPrimitive;
 use rust_decimal::{Decimal, RoundingStrategy};
 use serde::{Deserialize, Serialize};
 
-use crate::money::{MONEY_SCALE, Money};
+use crate::money::{MONEY_SCALE, Money, Price};
 use crate::quantity::{QUANTITY_SCALE, Quantity};
 
 /// `decimal` in major units, rounded half away from zero to the minor unit.
@@ -14,13 +14,13 @@ pub fn to_money(decimal: Decimal) -> Money {
 }
 
 /// What `quantity` of something costs at `price` a unit.
-pub fn line_amount(price: Money, quantity: Quantity) -> Money {
-    to_money(price.to_decimal() * quantity.to_decimal())
+pub fn line_amount(price: impl Into<Price>, quantity: Quantity) -> Money {
+    to_money(price.into().to_decimal() * quantity.to_decimal())
 }
 
 /// The quantity that `amount` buys at `price` a unit, for a label with a sum; `None` at price zero.
-pub fn quantity_for(amount: Money, price: Money) -> Option<Quantity> {
-    let exact = amount.to_decimal().checked_div(price.to_decimal())?;
+pub fn quantity_for(amount: Money, price: impl Into<Price>) -> Option<Quantity> {
+    let exact = amount.to_decimal().checked_div(price.into().to_decimal())?;
     let rounded = exact.round_dp_with_strategy(QUANTITY_SCALE, RoundingStrategy::MidpointAwayFromZero);
     rounded.checked_mul(Decimal::ONE_THOUSAND)?.to_i64().map(Quantity::from_thousandths)
 }
@@ -33,8 +33,8 @@ pub fn printed_price(
     amount: Money,
     printed: Option<Quantity>,
     pieces: bool,
-    prices: impl IntoIterator<Item = Money>,
-) -> Option<Money> {
+    prices: impl IntoIterator<Item = Price>,
+) -> Option<Price> {
     prices.into_iter().find(|price| {
         let quantity =
             printed.or_else(|| quantity_for(amount, *price)).filter(|quantity| !pieces || quantity.is_whole());
@@ -114,10 +114,10 @@ mod tests {
 
     #[test]
     fn a_label_says_at_which_price_it_was_printed() {
-        let [now, before, long_ago] = [13_990, 12_990, 11_990].map(Money::from_minor);
+        let [now, before, long_ago] = [13_990, 12_990, 11_990].map(Price::from_minor);
         let printed =
             |amount, quantity| printed_price(Money::from_minor(amount), quantity, false, [now, before, long_ago]);
-        let two = [Money::from_minor(4_000), Money::from_minor(5_000)];
+        let two = [4_000, 5_000].map(Price::from_minor);
         assert_eq!(printed_price(Money::from_minor(10_000), None, true, two), Some(two[1]), "2 pieces, not 2.5");
         assert_eq!(printed(17_488, None), Some(now), "1.250 kg");
         assert_eq!(printed(16_238, None), Some(before), "1.250 kg, which no weight costs now");

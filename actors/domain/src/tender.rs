@@ -21,6 +21,8 @@ pub enum TenderKind {
     Qr,
     /// Money that the customer paid in advance.
     Prepaid,
+    /// Returned goods that pay for new ones. The sale and the return carry the same amount, so no money moves.
+    Exchange,
 }
 
 /// The payment terminals that a till may have.
@@ -61,6 +63,7 @@ impl TenderKind {
             TenderKind::Points => ("points", FiscalForm::Prepaid, None, Some(Wallet::Points)),
             TenderKind::Qr => ("QR payments", FiscalForm::Electronic, Some(Terminal::Qr), None),
             TenderKind::Prepaid => ("prepaid money", FiscalForm::Prepaid, None, Some(Wallet::Prepaid)),
+            TenderKind::Exchange => ("returned goods as a tender", FiscalForm::Prepaid, None, None),
         };
         TenderTraits { noun, fiscal, terminal, wallet }
     }

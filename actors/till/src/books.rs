@@ -5,6 +5,7 @@ use std::sync::Arc;
 use chrono::{DateTime, FixedOffset};
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::journal::{Entry, Head};
+use domain::money::Money;
 use domain::receipt::{Event, Input, NewLine, Opening, PriceVat, Receipt, ReceiptKind};
 use domain::refusal::Refusal;
 use domain::rights::Asked;
@@ -25,6 +26,7 @@ use crate::catalogue::Catalogue;
 use crate::desk::{Desk, Record, SignedOn};
 use crate::settings::{SagaStep, TillPorts, TillSettings};
 use crate::store::{self, Changes, CommitError, Standing};
+use crate::vat_rates::VatRates;
 
 /// Clock corrections amount to minutes; a clock that is further behind than this is wrong.
 const CLOCK_BACK_MAX_MS: i64 = 10 * 60 * 1000;
@@ -39,8 +41,9 @@ pub struct Books {
     outbox_bell: Option<Bell>,
     /// The number of parked receipts.
     pub(crate) parked: u32,
-    /// The right that the current command lacks; the dialogue asks a supervisor for it.
-    pub(crate) lacks: Option<Asked>,
+    /// The right that the current command lacks, and the money at stake; the dialogue asks a supervisor for it.
+    pub(crate) lacks: Option<(Asked, Option<Money>)>,
+    pub(crate) vat_rates: VatRates,
     pub(crate) settings: TillSettings,
     pub(crate) database: Database,
     pub(crate) catalogue: Catalogue,
@@ -60,6 +63,7 @@ impl Books {
             outbox_bell: ports.outbox_bell.clone(),
             parked: 0,
             lacks: None,
+            vat_rates: VatRates::default(),
             settings,
             database: ports.database.clone(),
             catalogue: ports.catalogue.clone(),
@@ -104,13 +108,20 @@ impl Books {
         self.standing.head
     }
 
+    /// The journal entry at which the open receipt begins.
+    pub(crate) fn receipt_from(&self) -> Option<u64> {
+        self.standing.receipt_from
+    }
+
     pub(crate) fn commits(&self) -> u64 {
         self.commits
     }
 
     /// Whether an operation on the fiscal device or a terminal is unfinished.
     pub(crate) fn owes(&self) -> bool {
-        self.desk().begun.is_some() || self.receipt.as_ref().is_some_and(Receipt::is_unfinished)
+        self.desk().begun.is_some()
+            || self.linked_due().is_some()
+            || self.receipt.as_ref().is_some_and(Receipt::is_unfinished)
     }
 
     pub(crate) fn shift(&self) -> Result<&Shift, TillError> {
@@ -223,9 +234,20 @@ impl Books {
         })
     }
 
+    /// `before` with the next id and number, in the current shift.
+    pub(crate) fn reopening(&self, before: &Opening) -> Result<Opening, TillError> {
+        let (sequence, shift) = (self.desk().next_sequence, self.shift()?.number);
+        Ok(Opening { uid: self.next_uid, sequence, shift, at: self.now(), ..before.clone() })
+    }
+
+    /// What the customer still has to pay.
+    pub(crate) fn due(&self) -> Option<Money> {
+        self.receipt().map(|receipt| receipt.due() - self.credit())
+    }
+
     /// A reply that says only what is still due.
     pub(crate) fn due_reply(&self) -> TillReply {
-        TillReply { due: self.receipt().map(Receipt::due), ..TillReply::default() }
+        TillReply { due: self.due(), ..TillReply::default() }
     }
 
     /// Decides `input` for the open receipt and commits the result.
@@ -239,6 +261,7 @@ impl Books {
 
     /// Commits `changes`, then applies them. Every change of state goes through here.
     pub(crate) async fn commit(&mut self, changes: Changes) -> Result<(), TillError> {
+        self.require_vat_rates_of(&changes.records).await?;
         let at = self.now();
         let mut head = self.standing.head;
         let entries: Vec<Entry> = changes
@@ -252,7 +275,8 @@ impl Books {
         next.latest_ms = next.latest_ms.filter(|_| !trusted).max(Some(at.timestamp_millis()));
         let moved = next.desk != self.standing.desk || next.receipt_from != self.standing.receipt_from;
         let standing = moved.then_some(&next);
-        match store::commit(&self.database, &self.settings, at, &entries, standing, &changes).await {
+        // Boxed, like the other large futures here: inlined into every caller they overflow the stack of a debug build.
+        match Box::pin(store::commit(&self.database, &self.settings, at, &entries, standing, &changes)).await {
             Ok(()) => {}
             Err(CommitError::Aborted(error)) => {
                 tracing::error!(till = %self.settings.till, %error, "nothing was stored");

@@ -2,13 +2,16 @@
 
 use domain::barcode::mark::UnitCode;
 use domain::money::Money;
-use domain::receipt::{Discount, DiscountBy, Input, Receipt, hundredths_of};
+use domain::receipt::{Discount, DiscountBy, Input, Line, Receipt, ReceiptKind, hundredths_of};
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use messages::v1::till::{Ask, TillError, TillReply};
 
-use crate::books::{Books, refused};
+use crate::accounts::check_loads;
+use crate::books::{Books, not_read, refused};
+use crate::desk::Record;
 use crate::dialogue::{Answers, Dialogue};
+use crate::goods::lowest_price;
 use crate::store::Changes;
 
 /// Applies `input` and makes `line` the current line.
@@ -24,11 +27,20 @@ pub(crate) async fn change(
     if let (Input::Void { .. }, Some(receipt)) = (&input, books.receipt()) {
         has_the_unit(receipt, line, &dialogue.answers)?;
     }
-    let permitted = match needs(books.receipt(), &after, &input) {
-        Some(asked) => books.permit(asked).await?,
-        None => Changes::default(),
-    };
-    let records = books.decide(&input)?;
+    if let Input::ChangePrice { price, .. } = input {
+        check_price(books, &after, line, price).await?;
+    }
+    let mut permitted = Changes::default();
+    for (asked, amount) in books.receipt().map(|before| needs(before, &after, &input)).unwrap_or_default() {
+        permitted = permitted.and(books.permit_for(asked, amount).await?);
+    }
+    let mut records = books.decide(&input)?;
+    let is_fixed = |discount: &Discount| discount.line.is_none() && matches!(discount.by, DiscountBy::Amount(_));
+    if after.discount().is_zero() && after.discounts().iter().any(is_fixed) {
+        // Its goods are gone, and it would fall unchecked on whatever is scanned next.
+        let removed = after.decide(&Input::RemoveDiscount { line: None }).map_err(refused)?;
+        records.extend(removed.into_iter().map(Record::Receipt));
+    }
     books.commit(permitted.and(Changes::of(records))).await?;
     Ok(dialogue.at_line(books, Some(line)))
 }
@@ -46,19 +58,64 @@ fn has_the_unit(receipt: &Receipt, line: u32, answers: &Answers) -> Result<(), T
     }
 }
 
-/// The permission needed for `input`, which turns the receipt into `after`.
-fn needs(before: Option<&Receipt>, after: &Receipt, input: &Input) -> Option<Asked> {
-    match input {
-        // Reducing a quantity counts as a void; increasing it does not.
-        Input::ChangeQuantity { .. } if before.map_or(Money::ZERO, Receipt::voids) == after.voids() => None,
-        Input::ChangeQuantity { .. } | Input::Void { .. } => Some(Asked::Voids { sum: after.voids() }),
+/// A price that is set afterwards obeys the rules of one that is entered with the item.
+async fn check_price(books: &Books, after: &Receipt, line: u32, price: Money) -> Result<(), TillError> {
+    let Some(line) = after.live_lines().find(|live| live.number == line) else { return Ok(()) };
+    if after.opening().kind == ReceiptKind::Sale {
+        return if line.traits.load.is_some() { check_loads(books, after).await } else { Ok(()) };
+    }
+    let item = books.catalogue.by_code(&line.code).await.map_err(not_read)?;
+    let item = item.filter(|item| item.open_price.is_none() && !item.buy_back);
+    match item.map(|item| lowest_price(books, &item, price.into()).rounded()) {
+        Some(to) if to < price => Err(refused(Refusal::PriceOutOfRange { from: Money::ZERO, to })),
+        _ => Ok(()),
+    }
+}
+
+/// The permissions needed for `input`, which turns the receipt into `after`, each with the money at stake.
+fn needs(before: &Receipt, after: &Receipt, input: &Input) -> Vec<(Asked, Money)> {
+    let own = match input {
         Input::Discount(Discount { line, by, .. }) => {
-            // Stacked discounts count together against the limit.
-            let all = DiscountBy::Amount(after.discount());
-            let all = hundredths_of(all, after.discount() + after.discountable(None));
-            let this = before.map_or(0, |before| hundredths_of(*by, before.discountable(*line)));
-            Some(Asked::Discount { hundredths: this.max(all) })
+            let hundredths = hundredths_of(*by, before.discountable(*line)).max(stacked_hundredths(after));
+            let discounted = after.live_lines().filter(|live| line.is_none_or(|line| live.number == line));
+            return vec![(Asked::Discount { hundredths }, discounted.map(Line::discount).sum())];
         }
-        _ => Some(Asked::Right(Right::ChangePrice)),
+        Input::ChangePrice { price, .. } => Some((Asked::Right(Right::ChangePrice), *price)),
+        // Reducing a quantity counts as a void; increasing it does not.
+        Input::ChangeQuantity { .. } if before.voids() == after.voids() => None,
+        Input::ChangeQuantity { .. } | Input::Void { .. } => {
+            Some((Asked::Voids { sum: after.voids() }, after.voids() - before.voids()))
+        }
+        _ => return Vec::new(),
+    };
+    // A discount of a fixed amount becomes a larger share when the goods under it shrink.
+    let shares = fixed_hundredths(before).zip(fixed_hundredths(after));
+    let grown = shares.filter(|(before, after)| after > before).map(|(_, after)| after).max();
+    own.into_iter().chain(grown.map(|hundredths| (Asked::Discount { hundredths }, after.discount()))).collect()
+}
+
+/// All discounts together, which count against one limit. If all are percentages, the penny that rounding may add to
+/// each is ignored.
+fn stacked_hundredths(receipt: &Receipt) -> u32 {
+    let penny = |discount: &Discount| matches!(discount.by, DiscountBy::Percent { .. }).then(|| Money::from_minor(1));
+    let rounding = receipt.discounts().iter().map(penny).sum::<Option<Money>>().unwrap_or_default();
+    share(receipt.discount() - rounding, receipt.discount() + receipt.discountable(None))
+}
+
+/// For each discount of a fixed amount, the share that is taken off what it applies to.
+fn fixed_hundredths(receipt: &Receipt) -> impl Iterator<Item = u32> {
+    receipt.discounts().iter().filter_map(|discount| match (discount.by, discount.line) {
+        (DiscountBy::Percent { .. }, _) => None,
+        (DiscountBy::Amount(_), None) => Some(stacked_hundredths(receipt)),
+        (DiscountBy::Amount(amount), line) => Some(share(amount, receipt.discountable(line))),
+    })
+}
+
+/// In hundredths of a per cent, from 0 to 10,000.
+fn share(part: Money, whole: Money) -> u32 {
+    if part.is_positive() && whole.is_positive() {
+        hundredths_of(DiscountBy::Amount(part.min(whole)), whole)
+    } else {
+        0
     }
 }

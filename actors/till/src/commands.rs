@@ -1,5 +1,6 @@
 //! Dispatches commands: checks that one may start, whether it answers a prompt, and which part of the till handles it.
 
+use domain::ids::OperatorNumber;
 use domain::receipt::{Discount, Input, Receipt};
 use domain::refusal::Refusal;
 use messages::v1::till::{Answer, Ask, TillCommand, TillError, TillReply};
@@ -9,11 +10,12 @@ use crate::changing::change;
 use crate::counter::paper::list_receipts;
 use crate::counter::terminal::asked;
 use crate::dialogue::Answers;
+use crate::exchange::cancel_exchange;
 use crate::finding::find_sale;
 use crate::operations::{close_shift, count, move_cash, open_drawer, open_shift, report_x};
 use crate::parking::list_parked;
 use crate::participants::Moment;
-use crate::returns::choose_next;
+use crate::returns::{choose_next, pick};
 use crate::selling::check_price;
 use crate::till::Till;
 
@@ -23,6 +25,14 @@ impl Till {
             return self.in_training(command).await;
         }
         self.comparison.settle(&mut self.books, &mut self.devices).await?;
+        let command = match command {
+            TillCommand::Scan { data, .. }
+                if self.dialogue.approval().is_some() && self.books.is_badge(&data).await? =>
+            {
+                TillCommand::Approve { operator: OperatorNumber(data), pin: String::new(), reason: String::new() }
+            }
+            command => command,
+        };
         self.may_begin(&command)?;
         self.accounts.settle_asked(&mut self.books).await?;
         if !matches!(command, TillCommand::Resume) {
@@ -45,7 +55,7 @@ impl Till {
         }
     }
 
-    /// While the fiscal device or a terminal has not answered, only finishing and cancelling are allowed.
+    /// While the fiscal device or a terminal has not answered, only finishing, cancelling and parking are allowed.
     fn may_begin(&self, command: &TillCommand) -> Result<(), TillError> {
         let answers =
             matches!(command, TillCommand::Approve { .. } | TillCommand::Decline) && self.dialogue.asks().is_some();
@@ -61,6 +71,7 @@ impl Till {
             | TillCommand::Approve { .. }
             | TillCommand::Decline => true,
             TillCommand::Cancel | TillCommand::TakeOut { .. } => unfinished,
+            TillCommand::Park { .. } => asked,
             _ => false,
         };
         if finishes || !self.books.owes() {
@@ -76,18 +87,33 @@ impl Till {
     pub(crate) async fn perform(&mut self, command: TillCommand) -> Result<TillReply, TillError> {
         use TillCommand as Do;
         if matches!(command, Do::Pay { .. } | Do::Burn { .. } | Do::ChangeToPoints { .. }) {
+            self.books.require_vat_rates_to_pay().await?;
             self.participants.change(&mut self.books, Moment::Paying).await?;
         }
         let of_lines = is_of_lines(&command);
+        let mut reply = Box::pin(self.dispatch(command)).await?;
+        if of_lines {
+            match self.participants.lines_changed(&mut self.books).await {
+                Ok(false) => {}
+                Ok(true) => reply.due = self.books.due(),
+                // The command itself has succeeded.
+                Err(error) => reply.notes.push(error.to_string()),
+            }
+        }
+        Ok(reply)
+    }
+
+    async fn dispatch(&mut self, command: TillCommand) -> Result<TillReply, TillError> {
+        use TillCommand as Do;
         let Till { books, devices, dialogue, accounts, .. } = self;
-        let mut reply = match command {
+        match command {
             Do::SignOn { operator, pin } => books.sign_on(operator, pin).await,
             Do::SignOff => books.sign_off().await,
             Do::Lock { break_ } => books.lock(break_).await,
             Do::Scan { data, quantity } => self.scan(data, quantity).await,
             Do::Weigh { data, tare } => self.weigh(data, tare).await,
             Do::RepeatLast => self.repeat_last().await,
-            Do::CheckPrice { data } => check_price(books, data).await,
+            Do::CheckPrice { data } => check_price(books, &dialogue.answers, data).await,
             Do::Sell { item, quantity, price, vat } => self.sell(item, quantity, price, vat).await,
             Do::ChangeQuantity { line, quantity } => {
                 change(books, dialogue, line, Input::ChangeQuantity { line, quantity }).await
@@ -96,6 +122,10 @@ impl Till {
             Do::Discount { line, by, reason } => {
                 let at = line.or(dialogue.last_line).unwrap_or(1);
                 change(books, dialogue, at, Input::Discount(Discount { line, by, reason })).await
+            }
+            Do::RemoveDiscount { line } => {
+                let at = line.or(dialogue.last_line).unwrap_or(1);
+                change(books, dialogue, at, Input::RemoveDiscount { line }).await
             }
             Do::ChangePrice { line, price, reason } => {
                 change(books, dialogue, line, Input::ChangePrice { line, price, reason }).await
@@ -108,6 +138,7 @@ impl Till {
             Do::Burn { points } => accounts.burn(books, points, dialogue.answers.pin.as_deref()).await,
             Do::ChangeToPoints { cash } => self.change_to_points(cash).await,
             Do::GiveBack => accounts.give_back(books).await,
+            Do::UndoTender => self.undo_tender().await,
             Do::Whole(receipt) => self.whole(receipt).await,
             Do::Cancel => self.cancel().await,
             Do::TakeOut { line } => self.take_out(line).await,
@@ -116,6 +147,12 @@ impl Till {
             Do::FindSale { text } => find_sale(books, text).await,
             Do::Return { of: Some(of), lines, tender } => self.take_back(of, lines, tender).await,
             Do::Return { of: None, tender, .. } => self.pay_return(tender).await,
+            Do::PlanReturn { of, lines } => self.plan_return(of, &lines).await,
+            Do::PickReturn { of, data } => pick(books, &dialogue.answers, of, &data).await,
+            Do::Exchange { of, lines } => self.exchange(of, &lines).await,
+            Do::BuyBack { data, quantity } => self.buy_back(&data, quantity).await,
+            Do::CancelExchange => cancel_exchange(books).await,
+            Do::CorrectTender { sequence, tender } => self.correct_tender(sequence, tender).await,
             Do::ToggleReturn => choose_next(books, None).await,
             Do::ReturnByFiscalCode { code } => choose_next(books, Some(code)).await,
             Do::OpenShift { operator, pin, float } => open_shift(books, devices, operator, pin, float).await,
@@ -130,16 +167,7 @@ impl Till {
             Do::Train { on: false } | Do::Answer(_) | Do::Approve { .. } | Do::Decline => {
                 Err(refused(Refusal::NothingAsked))
             }
-        }?;
-        if of_lines {
-            match self.participants.lines_changed(&mut self.books).await {
-                Ok(false) => {}
-                Ok(true) => reply.due = self.books.receipt().map(Receipt::due),
-                // The command itself has succeeded.
-                Err(error) => reply.notes.push(error.to_string()),
-            }
         }
-        Ok(reply)
     }
 }
 
@@ -156,6 +184,7 @@ fn is_of_lines(command: &TillCommand) -> bool {
             | Do::ChangeQuantity { .. }
             | Do::VoidLine { .. }
             | Do::Discount { .. }
+            | Do::RemoveDiscount { .. }
             | Do::ChangePrice { .. }
             | Do::Customer { .. }
             | Do::Park { .. }

@@ -18,6 +18,7 @@ use crate::settings::TillPorts;
 use crate::store::Changes;
 
 pub(crate) mod fiscal;
+pub(crate) mod light;
 pub(crate) mod paper;
 pub(crate) mod terminal;
 
@@ -41,6 +42,8 @@ pub(crate) struct Devices {
     scale: Option<Box<dyn Scale>>,
     printer: Option<Box<dyn ReceiptPrinter>>,
     pub(crate) trouble: Option<Trouble>,
+    /// Why the fiscal device failed its last check. Nothing waits for it yet.
+    pub(crate) silent: Option<Trouble>,
 }
 
 impl Devices {
@@ -55,6 +58,7 @@ impl Devices {
             scale: counter.scale.as_ref().map(|make| make()),
             printer: counter.printer.as_ref().map(|make| make()),
             trouble: None,
+            silent: None,
         }
     }
 

@@ -11,10 +11,14 @@ use domain::money::Money;
 use domain::receipt::{Baseline, Event, Receipt, ReceiptKind, Sign};
 use domain::rights::Grant;
 use domain::shift::Shift;
+use domain::tender::TenderKind;
 use domain::word::word_of;
 use messages::v1::document::{CashKind, Pieces};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
+
+use crate::linked::Linked;
+use crate::unsettled::Unsettled;
 
 /// One entry of the electronic journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,6 +75,11 @@ pub enum Record {
         made: bool,
         reason: String,
     },
+    /// This receipt is to follow the open one.
+    Linked(Box<Linked>),
+    Unlinked,
+    /// The open sale is about to be parked with its terminal request.
+    PaymentParked(Box<Unsettled>),
     /// The next receipt is of this kind.
     KindChosen {
         kind: ReceiptKind,
@@ -238,6 +247,13 @@ pub(crate) struct Desk {
     /// What each operator credited to accounts, on the last business day with any credits.
     #[serde(default)]
     given: Option<(NaiveDate, BTreeMap<OperatorNumber, SoFar>)>,
+    /// The part of this shift's returns without a receipt that counts against no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    bought_back: Option<Money>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) linked: Option<Box<Linked>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) unsettled: Option<Box<Unsettled>>,
 }
 
 impl Desk {
@@ -272,6 +288,9 @@ impl Desk {
             Record::FiscalCodeChosen { code } => {
                 (self.kind, self.fiscal_code) = (ReceiptKind::Return, Some(code.clone()))
             }
+            Record::Linked(linked) => self.linked = Some(linked.clone()),
+            Record::Unlinked => self.linked = None,
+            Record::PaymentParked(unsettled) => self.unsettled = Some(unsettled.clone()),
             Record::MarksAnswered { at } => self.marks_answered = Some(*at),
             Record::ReleaseHeard { operation } => self.releases.retain(|waiting| waiting != operation),
             Record::OperationsKept { from, mark } => (self.operations_from, self.store_mark) = (*from, *mark),
@@ -315,6 +334,7 @@ impl Desk {
     pub(crate) fn blind_returns_of_day(&self, shift: &Shift) -> Money {
         let before = self.blind_returns.filter(|(day, _)| *day == shift.business_day);
         before.map_or(Money::ZERO, |(_, sum)| sum) + shift.returns_without_receipt
+            - self.bought_back.unwrap_or_default()
     }
 
     fn apply_event(&mut self, event: &Event, receipt: Option<&Receipt>) {
@@ -323,19 +343,30 @@ impl Desk {
                 assert_eq!(opening.sequence, self.next_sequence, "TL-3: numbers have no gaps");
                 self.next_sequence += 1;
                 (self.kind, self.fiscal_code) = (ReceiptKind::Sale, None);
+                self.linked = None;
+                self.unsettled.take_if(|unsettled| opening.recalled == Some(unsettled.parked.uid));
             }
             Event::Closed { .. } => {
                 let (shift, receipt) = self.counting(receipt);
+                let before = shift.returns_without_receipt;
                 shift.count_receipt(receipt);
                 let day = shift.business_day;
+                if shift.returns_without_receipt > before && receipt.bought_back().is_positive() {
+                    *self.bought_back.get_or_insert_default() += receipt.bought_back();
+                }
                 self.count_given(day, receipt);
+                if let Some(linked) = &mut self.linked {
+                    linked.offset = Some(receipt.tendered_as(TenderKind::Exchange));
+                }
             }
             Event::AccountRefused { operation, may_hold: true, .. } => self.release(*operation),
             Event::Released { kind, key } if kind.is_of_account() => {
                 self.release(key.parse().expect("a claim of an account is named by its operation"));
             }
-            Event::Parked { .. } => self.release_holds(receipt),
+            // TL-12: a sale that may have been paid keeps its holds.
+            Event::Parked { .. } => self.release_holds(receipt.filter(|receipt| receipt.asked().is_none())),
             Event::Cancelled { .. } => {
+                self.linked = None;
                 self.release_holds(receipt);
                 let (shift, receipt) = self.counting(receipt);
                 shift.count_cancelled(receipt.total());
@@ -397,6 +428,6 @@ impl Desk {
 
     pub(crate) fn close_shift(&mut self) {
         self.blind_returns = self.shift.as_ref().map(|shift| (shift.business_day, self.blind_returns_of_day(shift)));
-        self.shift = None;
+        (self.shift, self.bought_back) = (None, None);
     }
 }

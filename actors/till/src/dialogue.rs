@@ -1,17 +1,22 @@
 //! The dialogue with the cashier: prompts that must be answered before a command runs, and the till's last results.
 
-use domain::ids::OperatorNumber;
+use domain::ids::{ItemCode, OperatorNumber};
 use domain::money::Money;
 use domain::quantity::Quantity;
+use domain::receipt::{Receipt, ReceiptKind};
 use domain::refusal::Refusal;
 use domain::rights::Asked;
+use domain::tender::TenderKind;
 use messages::v1::document::AuditKind;
 use messages::v1::receipt as v1;
-use messages::v1::till::{Answer, Ask, TillCommand, TillError, TillReply};
+use messages::v1::till::{Answer, Ask, ItemChoice, TillCommand, TillError, TillReply};
+use messages::v1::view::ApprovalShown;
+use sea_orm::DbErr;
 
-use crate::books::{Books, refused};
+use crate::books::{Books, not_read, refused};
 use crate::desk::Record;
-use crate::store::Changes;
+use crate::selling::identify;
+use crate::store::{self, Changes};
 use crate::till::Till;
 
 /// A command that waits for an answer.
@@ -21,12 +26,13 @@ struct Pending {
     answers: Answers,
     ask: Ask,
     /// The missing right, if the prompt is for an approval.
-    wanted: Option<Asked>,
+    wanted: Option<ApprovalShown>,
 }
 
 /// The answers given so far for the current command.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Answers {
+    pub(crate) item: Option<ItemCode>,
     pub(crate) old_enough: Option<bool>,
     pub(crate) mark: Option<String>,
     pub(crate) price: Option<Money>,
@@ -40,7 +46,10 @@ pub(crate) struct Dialogue {
     pending: Option<Pending>,
     pub(crate) answers: Answers,
     pub(crate) last_line: Option<u32>,
-    pub(crate) last_change: Option<Money>,
+    /// The receipt that was closed last, until the next one begins. Of an exchange, the sale.
+    pub(crate) closed: Option<Box<v1::Receipt>>,
+    /// The return of that exchange.
+    pub(crate) returned: Option<Box<v1::Receipt>>,
     /// What was restored at start-up; shown until the next command.
     pub(crate) restored: Option<&'static str>,
     /// A receipt that was finished at start-up and not yet returned in a reply.
@@ -52,6 +61,40 @@ impl Dialogue {
         self.pending.as_ref().map(|pending| &pending.ask)
     }
 
+    pub(crate) fn approval(&self) -> Option<&ApprovalShown> {
+        self.pending.as_ref()?.wanted.as_ref()
+    }
+
+    pub(crate) fn note_closed(&mut self, receipt: v1::Receipt) {
+        let exchanged = receipt.tenders.iter().any(|paid| paid.tender == TenderKind::Exchange);
+        if exchanged && receipt.kind == ReceiptKind::Return && self.closed.is_some() {
+            self.returned = Some(Box::new(receipt));
+        } else {
+            (self.closed, self.returned) = (Some(Box::new(receipt)), None);
+        }
+    }
+
+    /// Reads back the last receipt of the open shift, unless another customer's has begun: its change may still be owed.
+    pub(crate) async fn restore_closed(&mut self, books: &Books) -> Result<(), DbErr> {
+        let last = store::last_closed(&books.database.reader, 2).await?;
+        let next = books.desk().next_sequence - u64::from(books.receipt().is_some_and(ends_exchange));
+        let shift = books.shift().ok().map(|shift| shift.number);
+        if last.first().is_some_and(|last| last.sequence + 1 == next && Some(last.shift) == shift) {
+            last.into_iter().rev().for_each(|receipt| self.note_closed(receipt));
+        }
+        Ok(())
+    }
+
+    /// Adds the sale and its change to the reply that closes the return of an exchange.
+    pub(crate) fn with_sale(&self, reply: TillReply) -> TillReply {
+        match &self.closed {
+            Some(sale) if reply.change.is_some() && reply.receipt == self.returned => {
+                TillReply { change: Some(sale.change), receipt: Some(sale.clone()), returned: reply.receipt, ..reply }
+            }
+            _ => reply,
+        }
+    }
+
     /// Makes `line` the current line.
     pub(crate) fn at_line(&mut self, books: &Books, line: Option<u32>) -> TillReply {
         self.last_line = line;
@@ -60,7 +103,7 @@ impl Dialogue {
 
     /// The same for a new line, which also clears the change from the previous sale.
     pub(crate) fn added(&mut self, books: &Books, line: Option<u32>) -> TillReply {
-        self.last_change = None;
+        (self.closed, self.returned) = (None, None);
         self.at_line(books, line)
     }
 
@@ -71,6 +114,49 @@ impl Dialogue {
             _ => Ok(()),
         }
     }
+}
+
+/// Whether this is the return of an exchange, whose sale is closed.
+pub(crate) fn ends_exchange(receipt: &Receipt) -> bool {
+    receipt.opening().kind == ReceiptKind::Return && receipt.tendered_as(TenderKind::Exchange).is_positive()
+}
+
+/// What a supervisor needs to know about `command`, if it lacks a right.
+async fn to_approve(
+    books: &Books,
+    command: &TillCommand,
+    answers: &Answers,
+) -> Result<Option<ApprovalShown>, TillError> {
+    use TillCommand as Do;
+    let Some((asked, at_stake)) = books.lacks else { return Ok(None) };
+    let receipt = books.receipt();
+    let (item, amount) = match command {
+        Do::ChangeQuantity { line, .. }
+        | Do::VoidLine { line, .. }
+        | Do::Discount { line: Some(line), .. }
+        | Do::ChangePrice { line, .. }
+        | Do::TakeOut { line } => {
+            let line = receipt.and_then(|receipt| receipt.live_lines().find(|live| live.number == *line));
+            line.map(|line| (line.name.clone(), line.amount)).unzip()
+        }
+        Do::Sell { item: ItemChoice::Name(name), price, .. } => (Some(name.clone()), price.or(answers.price)),
+        Do::Sell { item: ItemChoice::Code(code), price, .. } => {
+            let item = books.catalogue.by_code(code).await.map_err(not_read)?;
+            (Some(item.map_or_else(|| code.0.clone(), |item| item.name)), price.or(answers.price))
+        }
+        Do::Scan { data, .. } | Do::Weigh { data, .. } => {
+            (identify(books, answers, data).await?.item().map(|item| item.name.clone()), answers.price)
+        }
+        Do::MoveCash { amount, .. } | Do::Pay { amount, .. } => (None, Some(*amount)),
+        _ if asked == Asked::SettleBySlip => (None, receipt.and_then(Receipt::asked).map(|asked| asked.amount)),
+        Do::Cancel | Do::SettleConflict { .. } | Do::Return { .. } => (None, receipt.map(Receipt::total)),
+        _ => (None, None),
+    };
+    let limit = match &books.desk().operator {
+        Some(operator) => books.permissions(&operator.number).await?.limit(asked),
+        None => None,
+    };
+    Ok(Some(ApprovalShown { asked, limit, item, amount: at_stake.or(amount) }))
 }
 
 async fn note_age_declined(books: &mut Books, name: String) -> Result<(), TillError> {
@@ -86,10 +172,11 @@ impl Till {
         self.books.lacks = None;
         let done = self.perform(command.clone()).await;
         if let Err(TillError::Asks(ask)) = &done {
-            let wanted = self.books.lacks.take();
+            let wanted = to_approve(&self.books, &command, &answers).await?;
             self.dialogue.pending = Some(Pending { command, answers, ask: ask.clone(), wanted });
         }
-        done
+        self.books.withdraw_credit().await;
+        Box::pin(self.follow_up(done)).await
     }
 
     async fn go_on(&mut self, pending: Pending) -> Result<TillReply, TillError> {
@@ -105,6 +192,7 @@ impl Till {
                 return Err(refused(Refusal::TooYoung(name.clone())));
             }
             (Ask::Age { .. }, Answer::OldEnough(true)) => pending.answers.old_enough = Some(true),
+            (Ask::Item { .. }, Answer::Item(code)) => pending.answers.item = Some(code),
             (Ask::Mark { .. }, Answer::Mark(code)) => pending.answers.mark = Some(code),
             (Ask::Price { .. }, Answer::Price(price)) => pending.answers.price = Some(price),
             (Ask::Quantity { .. }, Answer::Quantity(quantity)) => pending.answers.quantity = Some(quantity),
@@ -124,11 +212,21 @@ impl Till {
             && !matches!(before.ask, Ask::Age { .. } | Ask::Approval { .. })
             && matches!(
                 code.as_str(),
-                "not_the_mark" | "price_out_of_range" | "quantity_not_positive" | "not_a_gift_card" | "wrong_pin"
+                "not_the_mark"
+                    | "price_out_of_range"
+                    | "quantity_not_positive"
+                    | "not_a_gift_card"
+                    | "gift_card_sold"
+                    | "gift_card_expired"
+                    | "wrong_pin"
             )
         {
             // Probably a typing mistake: prompt again.
-            let answers = Answers { old_enough: before.answers.old_enough, ..Answers::default() };
+            let answers = Answers {
+                item: before.answers.item.clone(),
+                old_enough: before.answers.old_enough,
+                ..Answers::default()
+            };
             self.dialogue.pending = Some(Pending { answers, ..before });
         }
         done
@@ -142,10 +240,10 @@ impl Till {
         reason: String,
     ) -> Result<TillReply, TillError> {
         let Some(pending) = self.dialogue.pending.clone() else { return Err(refused(Refusal::NothingAsked)) };
-        let (Ask::Approval { .. }, Some(asked)) = (&pending.ask, pending.wanted) else {
+        let (Ask::Approval { .. }, Some(wanted)) = (&pending.ask, &pending.wanted) else {
             return Err(refused(Refusal::NothingAsked));
         };
-        self.books.grant(asked, number, pin, reason).await?;
+        self.books.grant(wanted.asked, number, pin, reason).await?;
         self.go_on(pending).await
     }
 }

@@ -15,6 +15,13 @@ impl Draft {
         Draft { receipt: Receipt::new(opening.clone()), records: vec![Record::Receipt(Event::Opened(opening))] }
     }
 
+    /// A receipt with events that were decided earlier, perhaps under another number.
+    pub(crate) fn replay(opening: Opening, events: &[Event]) -> Draft {
+        let mut draft = Draft::open(opening);
+        events.iter().for_each(|event| draft.note(event.clone()));
+        draft
+    }
+
     pub(crate) fn decide(&mut self, input: &Input) -> Result<(), Refusal> {
         self.receipt.decide(input)?.into_iter().for_each(|event| self.note(event));
         Ok(())

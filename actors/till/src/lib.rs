@@ -20,6 +20,7 @@
 //! - `books`: the till's state and its open receipt. All commits happen here; `staff` adds permissions.
 //! - `counter`: the fiscal device, terminals, scale and printer.
 //! - `dialogue`: prompts to the cashier, and the last results.
+//! - `linked`: pairs of receipts, for `exchange` and `correction`.
 //! - `accounts`: customers, their points and gift cards.
 //! - `participants`: features that take part in receipts, such as `marks`. One joins with a row in [`TillPorts`].
 //!
@@ -33,12 +34,15 @@ mod books;
 pub mod catalogue;
 mod changing;
 mod commands;
+mod correction;
 mod counter;
 mod desk;
 mod dialogue;
 mod draft;
+mod exchange;
 mod finding;
 mod goods;
+mod linked;
 mod marks;
 pub mod old;
 mod operations;
@@ -48,6 +52,7 @@ mod paying;
 pub mod receipt_text;
 pub mod records;
 mod recovery;
+mod refunds;
 mod returns;
 mod saga;
 mod selling;
@@ -56,11 +61,14 @@ mod staff;
 mod store;
 mod till;
 mod training;
+mod unsettled;
+mod vat_rates;
 mod view;
 mod whole;
 mod wire;
 
 pub use books::Books;
+pub use counter::light::FiscalLight;
 pub use desk::Record;
 pub use participants::{Answer, Moment, Participant};
 pub use recovery::TillRestore;

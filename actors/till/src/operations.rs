@@ -38,12 +38,15 @@ pub(crate) async fn open_shift(
     if books.desk().shift.is_some() {
         return Err(refused(Refusal::ShiftOpen));
     }
+    let permissions = books.permissions(&operator.number).await?;
+    if !permissions.allow(Asked::Right(Right::OpenShift)) {
+        return Err(refused(Refusal::MissingRight { name: operator.name, right: Right::OpenShift }));
+    }
     store_is_not_older(books).await?;
     let mut trusted = Changes::default();
     if let Err(wrong) = books.clock_is_right() {
         // A clock that was fast for a while must not stop the shop for good: somebody who may resolve conflicts can
         // vouch for the current time.
-        let permissions = books.permissions(&operator.number).await?;
         if !permissions.allow(Asked::Right(Right::ResolveConflict)) {
             return Err(wrong);
         }
@@ -122,10 +125,18 @@ pub(crate) async fn close_shift(
     if books.receipt().is_some() {
         return Err(refused(Refusal::ReceiptOpen));
     }
+    // An expired shift makes no more receipts, so there the sale has to wait for the next one.
+    if books.desk().unsettled.is_some() && !expired {
+        return Err(refused(Refusal::PaymentParked));
+    }
     let mut permitted = books.permit(Asked::Right(Right::CloseShift)).await?;
     let difference = (counted - expected).abs();
     if difference > books.section::<CashRules>().difference_max {
-        permitted = permitted.and(books.permit(Asked::Right(Right::CloseWithDifference)).await?);
+        let asked = Asked::Right(Right::CloseWithDifference);
+        // The cashier sees the prompt too.
+        let blind = books.section::<CashRules>().blind_count;
+        let granted = if blind { books.permit(asked).await } else { books.permit_for(asked, counted - expected).await };
+        permitted = permitted.and(granted?);
     }
     let approver = permitted.records.iter().find_map(|record| match record {
         Record::GrantUsed(grant) => Some(grant.approver.clone()),
@@ -259,7 +270,7 @@ async fn end_operation(
     };
     let stored = books.commit(Changes { records: vec![done], documents: vec![document], ..Changes::default() }).await;
     stored.map_err(|error| devices.wait(books, error.to_string().into()))?;
-    devices.trouble = None;
+    (devices.trouble, devices.silent) = (None, None);
     Ok(reply)
 }
 

@@ -18,6 +18,7 @@ use messages::v1::till::{TillError, TillReply};
 
 use crate::above::ask;
 use crate::books::{Books, not_read, refused};
+use crate::counter::terminal::asked;
 use crate::desk::Record;
 use crate::draft::Draft;
 use crate::goods::{entered, line_of};
@@ -31,8 +32,14 @@ const PARKED_DEADLINE: Duration = Duration::from_secs(3);
 
 impl Till {
     pub(crate) async fn park(&mut self, name: String) -> Result<TillReply, TillError> {
+        self.books.may_sell()?;
+        if self.books.desk().linked.is_some() {
+            return Err(refused(Refusal::ExchangeOpen));
+        }
+        if asked(&self.books).is_some() {
+            return self.park_unsettled(name).await;
+        }
         let Till { books, dialogue, accounts, .. } = self;
-        books.may_sell()?;
         let at = books.now();
         let input = Input::Park { at, name: name.clone() };
         let records = books.decide(&input)?;
@@ -49,7 +56,7 @@ impl Till {
         books.commit(changes).await?;
         books.parked += 1;
         accounts.release_held(books);
-        (dialogue.last_change, dialogue.last_line) = (None, None);
+        dialogue.added(books, None);
         Ok(TillReply { receipt: Some(Box::new(ended)), ..TillReply::default() })
     }
 
@@ -67,6 +74,9 @@ impl Till {
                 _ => return Err(refused(Refusal::ChooseParked)),
             },
         };
+        if let Some(unsettled) = books.desk().unsettled.clone().filter(|unsettled| unsettled.parked.uid == uid) {
+            return self.recall_unsettled(&unsettled).await;
+        }
         if store::taken_up(&books.database.reader, uid).await.map_err(not_read)? {
             return Err(refused(Refusal::ParkedTaken(books.settings.till)));
         }
@@ -93,7 +103,7 @@ async fn all_parked(books: &mut Books) -> Result<Vec<ParkedReceipt>, TillError> 
     let own = own.into_iter().filter(|(_, receipt)| !gone.contains(&receipt.uid));
     let own: Vec<ParkedReceipt> = own.map(|(name, receipt)| listed(&name, &receipt)).collect();
     books.parked = u32::try_from(own.len()).unwrap_or(u32::MAX);
-    for parked in own {
+    for parked in own.into_iter().chain(books.desk().unsettled.iter().map(|unsettled| unsettled.parked.clone())) {
         if all.iter().all(|known| known.uid != parked.uid) {
             all.push(parked);
         }
@@ -155,7 +165,11 @@ async fn go_on_with(
             let Some(parent) = numbers.get(&parent).copied() else { continue };
             new.traits.deposit_of = Some(parent);
         }
-        match participants.claim(books, &new, ReceiptKind::Sale).await {
+        let claimed = match books.require_vat_rate(&new.code, &new.name, new.vat_rate).await {
+            Ok(()) => participants.claim(books, &new, ReceiptKind::Sale).await,
+            Err(error) => Err(error),
+        };
+        match claimed {
             Ok(records) => answered.extend(records),
             Err(error) => {
                 notes.push(format!("{} is left out: {error}", line.name));
@@ -225,7 +239,7 @@ async fn taken_up(
     Ok(new)
 }
 
-fn listed(name: &str, receipt: &Parked) -> ParkedReceipt {
+pub(crate) fn listed(name: &str, receipt: &Parked) -> ParkedReceipt {
     let lines = receipt.lines.iter().filter(|line| !line.voided).count();
     ParkedReceipt {
         uid: receipt.uid,

@@ -1,7 +1,7 @@
 //! Taking payment: cash with its rounding, and tenders that a terminal or an account must approve.
 
 use domain::money::Money;
-use domain::receipt::{AskedFor, Input, Proof, Receipt, ReceiptKind, State, Tender};
+use domain::receipt::{AskedFor, Input, Line, Proof, Receipt, ReceiptKind, State, Tender};
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use domain::rounding::CashRounding;
@@ -15,12 +15,17 @@ use crate::counter::terminal::{Said, asked};
 use crate::store::Changes;
 use crate::till::Till;
 
+/// How the reference of a payment begins that a supervisor settled. The bank does not know it.
+pub(crate) const SEEN_ON_SLIP: &str = "seen by a supervisor: ";
+
 impl Till {
     /// Cash whose change is taken in points.
     pub(crate) async fn change_to_points(&mut self, cash: Money) -> Result<TillReply, TillError> {
         self.books.may_sell()?;
         may_be_paid_now(&self.books)?;
-        self.accounts.keep_change(&mut self.books, cash).await?;
+        if !self.tender_credit(cash).await? {
+            self.accounts.keep_change(&mut self.books, cash).await?;
+        }
         self.paid_or_paying().await
     }
 
@@ -30,10 +35,16 @@ impl Till {
         amount: Money,
         number: Option<String>,
     ) -> Result<TillReply, TillError> {
+        self.books.may_sell()?;
+        may_be_paid_now(&self.books)?;
+        if kind == TenderKind::Exchange {
+            return Err(refused(Refusal::TenderNotTaken(kind)));
+        }
+        if kind != TenderKind::Points && Box::pin(self.tender_credit(amount)).await? {
+            return self.finish_and_hand_over().await;
+        }
         let Till { books, accounts, dialogue, devices, .. } = self;
         let pin = dialogue.answers.pin.as_deref();
-        books.may_sell()?;
-        may_be_paid_now(books)?;
         let Some(receipt) = books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
         if kind == TenderKind::Points {
             return accounts.burn(books, Some(amount), pin).await;
@@ -56,7 +67,7 @@ impl Till {
         }
         let permitted = permit_payment(books, kind).await?;
         if let Some(of) = of {
-            return self.refund(of, tender, permitted).await;
+            return Box::pin(self.refund(of, tender, permitted)).await;
         }
         let permitted = permitted.and(permit_given(books, &[]).await?);
         let has_terminal = devices.has_terminal(kind);
@@ -76,6 +87,13 @@ impl Till {
         self.paid_or_paying().await
     }
 
+    pub(crate) async fn undo_tender(&mut self) -> Result<TillReply, TillError> {
+        self.books.may_sell()?;
+        self.books.record(&Input::UndoTender).await?;
+        self.accounts.release_held(&self.books);
+        Ok(self.books.due_reply())
+    }
+
     /// After a tender: replies with what is still due, or fiscalises the paid receipt.
     pub(crate) async fn paid_or_paying(&mut self) -> Result<TillReply, TillError> {
         match self.books.receipt() {
@@ -87,7 +105,7 @@ impl Till {
     }
 
     pub(crate) async fn finish_and_hand_over(&mut self) -> Result<TillReply, TillError> {
-        let reply = self.finish_receipt().await?;
+        let reply = Box::pin(self.finish_receipt()).await?;
         self.devices.hand_over(&self.books, &reply).await;
         Ok(reply)
     }
@@ -96,9 +114,7 @@ impl Till {
     pub(crate) async fn pay_return(&mut self, tender: TenderKind) -> Result<TillReply, TillError> {
         match self.books.receipt() {
             Some(receipt) if receipt.opening().kind == ReceiptKind::Return => {
-                let cash = tender == TenderKind::Cash;
-                let due = if cash { receipt.due_in_cash(cash_rounding(&self.books)) } else { receipt.due() };
-                self.pay(tender, due, None).await
+                self.pay(tender, due_by(&self.books, receipt, tender), None).await
             }
             _ => Err(refused(Refusal::NoReceipt)),
         }
@@ -108,6 +124,10 @@ impl Till {
     pub(crate) async fn take_out(&mut self, line: u32) -> Result<TillReply, TillError> {
         self.device_did_nothing().await?;
         let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NothingWaits)) };
+        if self.books.desk().linked.is_some() && receipt.opening().kind == ReceiptKind::Return {
+            // The new sale of a correction has all the lines.
+            return Err(refused(Refusal::ExchangeOpen));
+        }
         let by = receipt.gives_back(line).map_err(refused)?;
         let by = by.map(|(place, tender, amount)| (place, tender.clone(), amount));
         let less = receipt.lines().iter().find(|open| open.number == line).map_or(Money::ZERO, |line| line.amount);
@@ -140,7 +160,7 @@ impl Till {
         self.devices.begin_asking(&mut self.books, kind, amount, for_what).await?;
         self.show();
         let said = self.devices.perform_asked(&self.books).await;
-        self.heard(said).await
+        Box::pin(self.heard(said)).await
     }
 
     /// Reverses `amount` of a tender. If `line` is given, it is removed in the same commit.
@@ -178,7 +198,7 @@ impl Till {
     /// A supervisor has checked whether the terminal printed a slip.
     pub(crate) async fn settle_asked(&mut self, made: bool, reason: String) -> Result<TillReply, TillError> {
         if made {
-            let reference = format!("seen by a supervisor: {reason}");
+            let reference = format!("{SEEN_ON_SLIP}{reason}");
             return self.take_and_go_on(Proof { reference, authorisation: String::new(), card: String::new() }).await;
         }
         match self.heard(Said::No(reason.into())).await {
@@ -219,21 +239,31 @@ async fn permit_payment(books: &mut Books, kind: TenderKind) -> Result<Changes, 
     }
     let begins = |receipt: &&Receipt| {
         let opening = receipt.opening();
-        opening.kind == ReceiptKind::Return && opening.of.is_none() && receipt.tenders().is_empty()
+        opening.kind == ReceiptKind::Return && opening.of.is_none() && *receipt.state() == State::Open
     };
     if let Some(receipt) = books.receipt().filter(begins) {
         let total = receipt.total();
         let asked = match &receipt.opening().of_fiscal {
             Some(code) if total > code.total => return Err(refused(Refusal::ReturnOverSale { left: code.total })),
             Some(_) => Asked::Right(Right::ReturnByFiscalCode),
+            None if receipt.live_lines().all(Line::is_bought_back) => return Ok(permitted),
             None => {
                 let before = books.desk().blind_returns_of_day(books.shift()?);
-                Asked::ReturnsWithoutReceipt { sum: before + total }
+                Asked::ReturnsWithoutReceipt { sum: before + total - receipt.bought_back() }
             }
         };
-        permitted = permitted.and(books.permit(asked).await?);
+        permitted = permitted.and(books.permit_for(asked, total).await?);
     }
     Ok(permitted)
+}
+
+/// What is due if the rest is paid by `tender`, after the credit of an exchange.
+pub(crate) fn due_by(books: &Books, receipt: &Receipt, tender: TenderKind) -> Money {
+    let rounding = cash_rounding(books).filter(|_| tender == TenderKind::Cash);
+    match books.credit() {
+        Money::ZERO => receipt.due_in_cash(rounding),
+        credit => rounding.map_or(receipt.due() - credit, |rounding| rounding.of(receipt.due() - credit)),
+    }
 }
 
 /// How cash is rounded in this store, if it is.

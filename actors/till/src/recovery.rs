@@ -119,6 +119,9 @@ async fn end(
 ) -> Result<(), DbErr> {
     let desk = &mut standing.desk;
     desk.next_sequence = desk.next_sequence.max(receipt.sequence + 1);
+    desk.unsettled.take_if(|unsettled| receipt.recalled == Some(unsettled.parked.uid));
+    // A linked receipt in an old backup was made or dropped after the backup.
+    desk.linked = None;
     if *open == Some(receipt.uid) {
         (standing.receipt_from, *open) = (None, None);
     }

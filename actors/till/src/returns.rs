@@ -1,187 +1,161 @@
 //! Returns: against a sale found at this till or above, against one that cannot be found now, or without a receipt.
 
 use chrono::TimeDelta;
+use domain::barcode::mark::UnitCode;
 use domain::ids::ReceiptId;
 use domain::money::Money;
-use domain::quantity::Quantity;
-use domain::receipt::{AskedFor, Event, Input, Receipt, ReceiptKind, State, Tender};
+use domain::quantity::{Quantity, Unit};
+use domain::receipt::{Input, Receipt, ReceiptKind, Tender};
 use domain::refusal::Refusal;
-use domain::returns;
+use domain::returns::{self, SoldLine};
 use domain::rights::{Asked, Right};
 use domain::tender::TenderKind;
-use messages::v1::receipt::{FoundReceipt, Receipt as Closed};
+use messages::v1::receipt::FoundReceipt;
 use messages::v1::settings::SaleRules;
 use messages::v1::till::{ReturnLine, TillError, TillReply};
 
-use crate::accounts::{
-    Accounts, permit_given, permit_given_by, put_back_left, refund_to_account, settle, settles, settling,
-};
+use crate::accounts::{permit_given, permit_given_by, settle, settles, settling};
 use crate::books::{Books, refused};
+use crate::catalogue::Found;
 use crate::desk::Record;
+use crate::dialogue::Answers;
+use crate::draft::Draft;
 use crate::finding::{fiscal_code, sale};
-use crate::paying::drawer_holds;
+use crate::goods::not_one_item;
+use crate::refunds::permit_cash;
+use crate::selling::identify;
 use crate::staff::noted_grants;
 use crate::store::Changes;
 use crate::till::Till;
-use crate::wire::sold;
+use crate::wire::{self, sold};
+
+/// The choice of tender that refunds a sale the way it was paid.
+pub(crate) const AS_PAID: TenderKind = TenderKind::Card;
 
 impl Till {
-    /// Returns lines of a sale on one receipt, which is refunded at once.
+    /// Returns lines of a sale on one receipt, which is refunded at once. If a return of that sale is open, refunds
+    /// what is still due of it.
     pub(crate) async fn take_back(
         &mut self,
         of: ReceiptId,
         lines: Vec<ReturnLine>,
         kind: TenderKind,
     ) -> Result<TillReply, TillError> {
-        let Till { books, accounts, .. } = self;
-        books.may_sell()?;
-        let taken_up = books.receipt().is_some_and(|receipt| {
-            let of_points = |tender: &Tender| tender.kind == TenderKind::Points;
-            receipt.opening().of == Some(of)
-                && receipt.opening().kind == ReceiptKind::Return
-                && receipt.tenders().iter().all(of_points)
-        });
-        if books.receipt().is_some() && !taken_up {
+        self.books.may_sell()?;
+        if self.books.receipt().is_some_and(|receipt| receipt.opening().of != Some(of)) {
             return Err(refused(Refusal::ReceiptOpen));
         }
-        let found = sale(books, of).await?;
-        not_too_late(books, &found.receipt)?;
-        let permitted = books.permit(Asked::Right(Right::ReturnByReceipt)).await?;
-        if taken_up {
-            go_on(books, accounts, &found, kind, permitted).await?;
-        } else {
-            begin(books, accounts, &found, lines, kind, permitted).await?;
-        }
-        let total = books.receipt().map_or(Money::ZERO, Receipt::due);
-        if kind.is_electronic() && self.devices.has_terminal(kind) && total.is_positive() {
-            let payment = payment_of(&found.receipt, kind);
-            return self.ask_terminal(kind, total, AskedFor::Refund { of: payment }).await;
-        }
-        // An account that paid part of the sale is refunded only that part; the rest needs another tender.
-        let total = total.min(put_back_left(&self.books, &found, kind).await?);
-        let to_account = refund_to_account(&self.books, &found, kind, None, total).await?;
-        let tender = to_account.unwrap_or_else(|| Tender::new(kind, total));
-        self.give_back_as(tender).await
-    }
-
-    /// Refunds part of an open return against the sale `of`.
-    pub(crate) async fn refund(
-        &mut self,
-        of: ReceiptId,
-        tender: Tender,
-        permitted: Changes,
-    ) -> Result<TillReply, TillError> {
-        let Till { books, accounts, devices, .. } = self;
-        let found = sale(books, of).await?;
-        let (kind, amount) = (tender.kind, tender.amount);
-        let permitted = permitted.and(permit_refund(books, kind, amount, &found).await?);
-        let to_account = refund_to_account(books, &found, kind, tender.number.as_deref(), amount).await?;
+        let found = sale(&self.books, of).await?;
+        let Some(due) = self.books.receipt().map(Receipt::due) else {
+            return Box::pin(self.begin_return(&found, &lines, kind, Changes::default())).await;
+        };
+        let left = self.refundable(&found).await?;
+        let Till { books, accounts, .. } = self;
         let settling = settling(books, accounts, &found).await;
+        let parts = left.plan(kind, due - settling.kept).map_err(refused)?;
+        let permitted = permit_cash(books, &left, &parts).await?;
         let permitted = permitted.and(permit_given(books, &settling.movements).await?);
         books.commit_if_any(permitted).await?;
         settle(books, settling).await?;
-        let electronic = kind.is_electronic() && !amount.is_zero() && !is_paid(books);
-        let has_terminal = devices.has_terminal(kind);
-        if electronic && has_terminal {
-            return self.ask_terminal(kind, amount, AskedFor::Refund { of: payment_of(&found.receipt, kind) }).await;
-        }
-        if kind.needs_terminal() && !has_terminal {
-            return Err(refused(Refusal::NoTerminal));
-        }
-        self.give_back_as(to_account.unwrap_or(tender)).await
+        Box::pin(self.pay_back(&found, parts)).await
     }
 
-    /// Adds the refund tender, unless the whole refund was withheld for points.
-    async fn give_back_as(&mut self, tender: Tender) -> Result<TillReply, TillError> {
-        if !is_paid(&self.books) {
-            self.books.record(&Input::Tender { tender, rounding: None }).await?;
+    /// Opens a return, in one commit with `also`, and refunds it. Every right is asked for before any money moves.
+    pub(crate) async fn begin_return(
+        &mut self,
+        found: &FoundReceipt,
+        lines: &[ReturnLine],
+        kind: TenderKind,
+        also: Changes,
+    ) -> Result<TillReply, TillError> {
+        let mut draft = self.draft_return(found, lines).await?;
+        let left = self.refundable(found).await?;
+        let parts = left.plan(kind, draft.receipt.due()).map_err(refused)?;
+        let books = &mut self.books;
+        let permitted = permit_return(books, &draft.receipt).await?.and(permit_cash(books, &left, &parts).await?);
+        noted_grants(&permitted).into_iter().for_each(|event| draft.note(event));
+        books.commit(permitted.and(Changes::of(draft.records)).and(also)).await?;
+        Box::pin(self.pay_back(found, parts)).await
+    }
+
+    /// The return of `lines` (none: all that is left) with what it does to points. What is due of it is the refund.
+    pub(crate) async fn draft_return(
+        &mut self,
+        found: &FoundReceipt,
+        lines: &[ReturnLine],
+    ) -> Result<Draft, TillError> {
+        let (books, sale) = (&self.books, &found.receipt);
+        not_too_late(books, books.now() - sale.at)?;
+        if lines.iter().any(|asked| sale.lines.iter().any(|sold| sold.line == asked.line && sold.load)) {
+            return Err(refused(Refusal::LoadNotReturned));
         }
-        self.paid_or_paying().await
+        let mut sold = sold(found);
+        let asked: Vec<_> = lines.iter().map(|line| (line.line, line.quantity)).collect();
+        let back = if asked.is_empty() { returns::everything(&sold) } else { returns::by_line(&mut sold, &asked) };
+        let operator = books.signed_on()?.number.clone();
+        let mut draft = Draft::open(books.opening(ReceiptKind::Return, operator, Some(sale.uid))?);
+        // Points and money go to the customer of the sale.
+        if let Some(number) = sale.customer.clone() {
+            draft.decide(&Input::Customer { number }).map_err(refused)?;
+        }
+        draft.decide(&Input::Add(back.map_err(refused)?)).map_err(refused)?;
+        let customer = self.accounts.owner_of(books, found).await;
+        let settling = settles(books, &draft.receipt, found, customer.as_ref());
+        if !settling.movements.is_empty() {
+            draft.decide(&Input::Settle(settling.movements)).map_err(refused)?;
+        }
+        if settling.kept.is_positive() {
+            let tender = Tender::new(TenderKind::Points, settling.kept);
+            draft.decide(&Input::Tender { tender, rounding: None }).map_err(refused)?;
+        }
+        Ok(draft)
+    }
+
+    pub(crate) async fn plan_return(&mut self, of: ReceiptId, lines: &[ReturnLine]) -> Result<TillReply, TillError> {
+        self.books.may_sell()?;
+        let found = sale(&self.books, of).await?;
+        let back = self.draft_return(&found, lines).await?.receipt;
+        let parts = self.refundable(&found).await?.plan(AS_PAID, back.due()).map_err(refused)?;
+        let refund = back.tenders().iter().chain(&parts).filter(|part| part.amount.is_positive()).map(wire::tender);
+        Ok(TillReply { refund: Some(refund.collect()), ..TillReply::default() })
     }
 }
 
-/// Commits the returned lines and their account movements.
-async fn begin(
-    books: &mut Books,
-    accounts: &mut Accounts,
-    found: &FoundReceipt,
-    lines: Vec<ReturnLine>,
-    kind: TenderKind,
-    mut permitted: Changes,
-) -> Result<(), TillError> {
-    let mut sold = sold(found);
-    let asked: Vec<_> = lines.into_iter().map(|line| (line.line, line.quantity)).collect();
-    let loads = |(line, _): &(u32, Quantity)| found.receipt.lines.iter().any(|sold| sold.line == *line && sold.load);
-    if asked.iter().any(loads) {
-        return Err(refused(Refusal::LoadNotReturned));
+/// The rights that a return against a sale needs, however it is paid.
+pub(crate) async fn permit_return(books: &mut Books, back: &Receipt) -> Result<Changes, TillError> {
+    let permitted = books.permit_for(Asked::Right(Right::ReturnByReceipt), back.total()).await?;
+    Ok(permitted.and(permit_given_by(books, back, &back.movements()).await?))
+}
+
+/// The lines of the sale `of` that `data` means and that can still be returned.
+pub(crate) async fn pick(books: &Books, answers: &Answers, of: ReceiptId, data: &str) -> Result<TillReply, TillError> {
+    books.may_sell()?;
+    let scanned = identify(books, answers, data).await?;
+    let Some(code) = scanned.item().map(|item| item.code.clone()) else { return Err(not_one_item(scanned, data)) };
+    let (label_quantity, label_amount) = match scanned {
+        Found::Weighed { quantity, .. } | Found::Pieces { quantity, .. } => (Some(quantity), None),
+        Found::Priced { amount, .. } => (None, Some(amount)),
+        _ => (None, None),
+    };
+    let unit = UnitCode::parse(data).map(|unit| unit.identity);
+    let mut lines = sold(&sale(books, of).await?);
+    lines.retain(|line| line.code == code && line.left().is_positive());
+    lines.retain(|line| unit.is_none() || line.mark.is_none() || line.mark == unit);
+    if lines.is_empty() {
+        return Err(refused(Refusal::NotOnReceipt(code)));
     }
-    let back = if asked.is_empty() { returns::everything(&sold) } else { returns::by_line(&mut sold, &asked) };
-    let back = back.map_err(refused)?;
-    let operator = books.signed_on()?.number.clone();
-    let opening = books.opening(ReceiptKind::Return, operator, Some(found.receipt.uid))?;
-    let mut receipt = Receipt::new(opening.clone());
-    let events = receipt.decide(&Input::Add(back)).map_err(refused)?;
-    events.iter().for_each(|event| receipt.apply(event));
-    let customer = accounts.owner_of(books, found).await;
-    let settling = settles(books, &receipt, found, customer.as_ref());
-    let total = receipt.total() - settling.kept;
-    // Refuse an impossible refund to an account before anything is stored.
-    refund_to_account(books, found, kind, None, total.min(put_back_left(books, found, kind).await?)).await?;
-    drawer_holds(books, ReceiptKind::Return, &Tender::new(kind, total))?;
-    permitted = permitted.and(permit_refund(books, kind, total, found).await?);
-    permitted = permitted.and(permit_given_by(books, &receipt, &settling.movements).await?);
-    let noted = noted_grants(&permitted);
-    // Points and money go to the customer of the sale.
-    let customer = found.receipt.customer.clone().map(|number| Event::CustomerIdentified { number });
-    let opened = std::iter::once(Event::Opened(opening)).chain(customer).chain(noted);
-    let records = opened.chain(events).map(Record::Receipt);
-    books.commit(permitted.and(Changes::of(records.collect()))).await?;
-    settle(books, settling).await
-}
-
-/// Continues a return whose lines are stored but not yet refunded.
-async fn go_on(
-    books: &mut Books,
-    accounts: &mut Accounts,
-    found: &FoundReceipt,
-    kind: TenderKind,
-    mut permitted: Changes,
-) -> Result<(), TillError> {
-    let settling = settling(books, accounts, found).await;
-    let due = books.receipt().map_or(Money::ZERO, Receipt::due) - settling.kept;
-    drawer_holds(books, ReceiptKind::Return, &Tender::new(kind, due))?;
-    permitted = permitted.and(permit_refund(books, kind, due, found).await?);
-    permitted = permitted.and(permit_given(books, &settling.movements).await?);
-    books.commit_if_any(permitted).await?;
-    settle(books, settling).await
-}
-
-fn is_paid(books: &Books) -> bool {
-    books.receipt().is_some_and(|receipt| *receipt.state() == State::Paid)
-}
-
-/// Card payments are refunded to the card; refunding more cash than was paid needs a right.
-async fn permit_refund(
-    books: &mut Books,
-    kind: TenderKind,
-    total: Money,
-    found: &FoundReceipt,
-) -> Result<Changes, TillError> {
-    let sale = &found.receipt;
-    let cash: Money =
-        sale.tenders.iter().filter(|tender| tender.tender == TenderKind::Cash).map(|tender| tender.amount).sum();
-    let before: Money = books.receipt().map_or(Money::ZERO, |receipt| {
-        receipt.tenders().iter().filter(|tender| tender.kind == TenderKind::Cash).map(|tender| tender.amount).sum()
+    let regular = |line: &SoldLine| line.amount + line.off.iter().map(|off| off.amount).sum::<Money>();
+    lines.sort_by_key(|line| label_quantity != Some(line.quantity) && label_amount != Some(regular(line)));
+    let picked = lines.iter().map(|line| {
+        let one = if line.unit == Unit::Piece && label_amount.is_none() { Quantity::ONE } else { line.left() };
+        ReturnLine { line: line.line, quantity: label_quantity.unwrap_or(one).min(line.left()) }
     });
-    if kind == TenderKind::Cash && before + total > cash - sale.change {
-        return books.permit(Asked::Right(Right::RefundInCash)).await;
-    }
-    Ok(Changes::default())
+    Ok(TillReply { picked: Some(picked.collect()), ..TillReply::default() })
 }
 
-fn not_too_late(books: &Books, sale: &Closed) -> Result<(), TillError> {
+fn not_too_late(books: &Books, age: TimeDelta) -> Result<(), TillError> {
     let days = books.section::<SaleRules>().return_days_max;
-    if days > 0 && books.now() - sale.at > TimeDelta::days(i64::from(days)) {
+    if days > 0 && age > TimeDelta::days(i64::from(days)) {
         return Err(refused(Refusal::ReturnTooLate { days }));
     }
     Ok(())
@@ -196,16 +170,14 @@ pub(crate) async fn choose_next(books: &mut Books, code: Option<String>) -> Resu
         return Err(refused(Refusal::ReceiptOpen));
     }
     let chosen = match (code, books.desk().kind) {
-        (Some(code), _) => Record::FiscalCodeChosen { code: fiscal_code(&code)? },
+        (Some(code), _) => {
+            let code = fiscal_code(&code)?;
+            not_too_late(books, code.day.map_or(TimeDelta::zero(), |day| books.now().date_naive() - day))?;
+            Record::FiscalCodeChosen { code }
+        }
         (None, ReceiptKind::Sale) => Record::KindChosen { kind: ReceiptKind::Return },
         (None, ReceiptKind::Return) => Record::KindChosen { kind: ReceiptKind::Sale },
     };
     books.commit(Changes::of(vec![chosen])).await?;
     Ok(TillReply::default())
-}
-
-/// The bank's reference of the payment to refund.
-fn payment_of(sale: &Closed, kind: TenderKind) -> Option<String> {
-    let proof = sale.tenders.iter().find(|paid| paid.tender == kind).and_then(|paid| paid.proof.as_ref());
-    proof.map(|proof| proof.reference.clone())
 }

@@ -15,6 +15,7 @@ use crate::counter::device_says;
 use crate::counter::fiscal::{self, TRIES_MAX};
 use crate::counter::terminal::asked;
 use crate::desk::Record;
+use crate::dialogue::ends_exchange;
 use crate::operations::{finish_operation, settle_operation};
 use crate::settings::SagaStep;
 use crate::store::{Changes, Ended, How};
@@ -93,7 +94,8 @@ impl Till {
         // The document is registered; the till queries the device again when it resumes.
         stored.map_err(|error| self.devices.wait(&self.books, error.to_string().into()))?;
         self.devices.trouble = None;
-        self.dialogue.last_change = Some(closed.change);
+        self.devices.silent.take_if(|_| closed.fiscal.is_some());
+        self.dialogue.note_closed(closed.clone());
         Ok(closed_reply(closed))
     }
 
@@ -119,10 +121,12 @@ impl Till {
     pub(crate) async fn cancel(&mut self) -> Result<TillReply, TillError> {
         let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
         let untouched = receipt.lines().is_empty();
+        // The goods of such a return have already paid for a sale: without it the books do not balance.
+        let right = if ends_exchange(receipt) { Right::ResolveConflict } else { Right::CancelReceipt };
         self.device_did_nothing().await?;
         if !untouched {
             // Use up the grant before money moves, so that it cannot be used for anything else.
-            self.books.require(Asked::Right(Right::CancelReceipt)).await?;
+            self.books.require(Asked::Right(right)).await?;
         }
         self.reverse_payments().await?;
         let Till { books, devices, dialogue, accounts, .. } = self;
@@ -138,7 +142,7 @@ impl Till {
         };
         books.commit(cancelled).await?;
         devices.trouble = None;
-        dialogue.last_change = None;
+        dialogue.added(books, None);
         accounts.release_held(books);
         Ok(TillReply { receipt: Some(Box::new(ended)), ..TillReply::default() })
     }
@@ -167,7 +171,7 @@ impl Till {
         if !devices.trouble.as_ref().is_some_and(|trouble| trouble.conflict) && !asked {
             return Err(refused(Refusal::NothingWaits));
         }
-        books.require(Asked::Right(Right::ResolveConflict)).await?;
+        books.require(if asked { Asked::SettleBySlip } else { Asked::Right(Right::ResolveConflict) }).await?;
         let word = if made { "made" } else { "not made" };
         let note = books.audit(AuditKind::ConflictSettled, word.to_owned(), reason.clone());
         let settled = Record::ConflictSettled { made, reason: reason.clone() };
@@ -207,17 +211,31 @@ impl Till {
         if self.books.desk().begun.is_some() {
             return finish_operation(&mut self.books, &mut self.devices).await;
         }
+        if self.books.linked_due().is_some() {
+            // It is opened after every command.
+            return Ok(TillReply::default());
+        }
         self.dialogue.finished.take().map(closed_reply).ok_or_else(|| refused(Refusal::NothingWaits))
+    }
+
+    /// Makes the documents that are owed. Paying a linked receipt is left to the cashier, who may not be there yet.
+    async fn finish_owed(&mut self) -> Result<TillReply, TillError> {
+        let reply = match self.books.receipt() {
+            Some(receipt) if receipt.asked().is_some() => self.finish_asking().await?,
+            Some(receipt) if receipt.is_unfinished() => self.finish_receipt().await?,
+            None if self.books.linked_due().is_some() => TillReply::default(),
+            _ => finish_operation(&mut self.books, &mut self.devices).await?,
+        };
+        match self.books.open_linked().await? {
+            None => Ok(reply),
+            Some(_) if self.books.owes() => self.finish_receipt().await,
+            Some(_) => Ok(self.books.due_reply()),
+        }
     }
 
     /// Finishes a device or terminal operation that a restart interrupted.
     pub(crate) async fn finish_what_was_begun(&mut self) {
-        let done = match self.books.receipt() {
-            Some(receipt) if receipt.asked().is_some() => self.finish_asking().await,
-            Some(receipt) if receipt.is_unfinished() => self.finish_receipt().await,
-            _ => finish_operation(&mut self.books, &mut self.devices).await,
-        };
-        match done {
+        match self.finish_owed().await {
             Ok(reply) => {
                 self.dialogue.restored = Some(match (&reply.receipt, self.books.receipt()) {
                     (Some(_), _) => "finished_receipt",

@@ -5,6 +5,7 @@ use argon2::password_hash::PasswordVerifier;
 use argon2::password_hash::phc::PasswordHash;
 use chrono::TimeDelta;
 use domain::ids::OperatorNumber;
+use domain::money::Money;
 use domain::receipt::{Approval, Event};
 use domain::refusal::Refusal;
 use domain::rights::{Asked, GRANT_LASTS, Grant, Permissions, Right};
@@ -69,13 +70,14 @@ impl Books {
         let Some(operator) = known else {
             let by_card = self.catalogue.operator_by_card(&card_hash(&number.0)).await.map_err(not_read)?;
             return match by_card {
-                Some(Operator { number, name, .. }) => Ok(SignedOn { number, name }),
+                Some(operator) => self.of_this_store(&operator),
                 None => self.reject_unknown(number).await,
             };
         };
+        let person = self.of_this_store(&operator)?;
         self.may_try(&number).await?;
         if is_pin(pin, operator.pin_hash).await {
-            return Ok(SignedOn { number, name: operator.name });
+            return Ok(person);
         }
         let before = self.desk().wrong_pins.get(&number).map_or(0, |wrong| wrong.count);
         let note = self.audit(AuditKind::PinBlocked, number.0.clone(), String::new());
@@ -84,6 +86,17 @@ impl Books {
         let wrong = Record::PinWrong { operator: number, at: self.now() };
         self.commit(Changes::of(vec![wrong, Record::InputRejected { data, code }]).noting(note)).await?;
         Err(refused(Refusal::WrongPin))
+    }
+
+    fn of_this_store(&self, operator: &Operator) -> Result<SignedOn, TillError> {
+        if !operator.works_in(&self.settings.store) {
+            return Err(refused(Refusal::UnknownOperator(operator.number.clone())));
+        }
+        Ok(SignedOn { number: operator.number.clone(), name: operator.name.clone() })
+    }
+
+    pub(crate) async fn is_badge(&self, data: &str) -> Result<bool, TillError> {
+        Ok(self.catalogue.operator_by_card(&card_hash(data)).await.map_err(not_read)?.is_some())
     }
 
     async fn reject_unknown(&mut self, number: OperatorNumber) -> Result<SignedOn, TillError> {
@@ -116,7 +129,7 @@ impl Books {
     /// Looks up an operator without checking the PIN, for replays.
     pub(crate) async fn name_of(&self, number: OperatorNumber) -> Result<SignedOn, TillError> {
         match self.catalogue.operator(&number).await.map_err(not_read)? {
-            Some(operator) => Ok(SignedOn { number, name: operator.name }),
+            Some(operator) => self.of_this_store(&operator),
             None => self.let_in(number).map_err(refused),
         }
     }
@@ -130,9 +143,11 @@ impl Books {
 
     pub(crate) async fn permissions(&self, number: &OperatorNumber) -> Result<Permissions, TillError> {
         match self.catalogue.operator(number).await.map_err(not_read)? {
-            Some(operator) => Ok(self.section::<Roles>().permissions(operator.role)),
+            Some(operator) if operator.works_in(&self.settings.store) => {
+                Ok(self.section::<Roles>().permissions(operator.role))
+            }
             None if self.settings.unknown_operators == UnknownOperators::Allow => Ok(Permissions::all()),
-            None => Ok(Permissions { rights: Default::default(), ..Permissions::cashier() }),
+            _ => Ok(Permissions { rights: Default::default(), ..Permissions::cashier() }),
         }
     }
 
@@ -144,6 +159,11 @@ impl Books {
             return Ok(Changes::default());
         }
         self.granted(asked)
+    }
+
+    /// Like [`Books::permit`], and shows the supervisor `amount` as the money at stake.
+    pub(crate) async fn permit_for(&mut self, asked: Asked, amount: Money) -> Result<Changes, TillError> {
+        self.permit(asked).await.inspect_err(|_| self.lacks = Some((asked, Some(amount))))
     }
 
     /// Like [`Books::permit`], but commits the use of a grant at once.
@@ -160,7 +180,7 @@ impl Books {
         let amount = match grant.asked {
             Asked::Voids { sum } | Asked::ReturnsWithoutReceipt { sum } => Some(sum),
             Asked::Given { put_back, gift_load, .. } => Some(put_back + gift_load),
-            Asked::Right(_) | Asked::Discount { .. } => None,
+            Asked::Right(_) | Asked::Discount { .. } | Asked::SettleBySlip => None,
         };
         let note = self.audit(AuditKind::Approved, grant.asked.right().name().to_owned(), grant.reason.clone());
         let (operator, approver) = (grant.requester, Some(grant.approver));
@@ -173,7 +193,7 @@ impl Books {
         if let Some(grant) = self.desk().grants.iter().find(|grant| grant.covers(asked, now)) {
             return Ok(self.use_grant(grant.clone()));
         }
-        self.lacks = Some(asked);
+        self.lacks = Some((asked, None));
         Err(TillError::Asks(Ask::Approval { right: asked.right().name().to_owned() }))
     }
 
@@ -191,11 +211,8 @@ impl Books {
             return Err(refused(Refusal::OwnApproval));
         }
         let permissions = self.permissions(&approver.number).await?;
-        if !permissions.allow(Asked::Right(Right::Approve)) {
-            return Err(refused(Refusal::MissingRight(Right::Approve)));
-        }
-        if !permissions.allow(asked) {
-            return Err(refused(Refusal::MissingRight(asked.right())));
+        if let Some(lacked) = [Asked::Right(Right::Approve), asked].into_iter().find(|one| !permissions.allow(*one)) {
+            return Err(refused(Refusal::MissingRight { name: approver.name, right: lacked.right() }));
         }
         let grant = Grant {
             asked,

@@ -328,7 +328,8 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &Ended) -> Resul
         How::Closed => write_marks(writes, receipt).await?,
         How::Cancelled => return Ok(()),
         How::Parked(name) => {
-            let sql = "INSERT INTO put_aside (uid, taken, at_ms, name, body) VALUES ($1, 0, $2, $3, $4)";
+            let sql = "INSERT INTO put_aside (uid, taken, at_ms, name, body) VALUES ($1, 0, $2, $3, $4) \
+                       ON CONFLICT (uid) DO NOTHING";
             let values = [
                 receipt.uid.to_string().into(),
                 receipt.at.timestamp_millis().into(),
@@ -410,9 +411,11 @@ pub(crate) async fn begin_journal_after(writes: &mut Writes<'_>, last: Head) -> 
     writes.add(statement("DELETE FROM journal WHERE seq <= $1", [signed(last.sequence)?.into()])).await
 }
 
-/// The first entry of the open receipt, which is rebuilt from there. None: no receipt is open.
+/// The first entry that is needed to rebuild the open receipt or one parked with its payment. None: there is neither.
 pub(crate) async fn receipt_from(connection: &impl ConnectionTrait) -> Result<Option<u64>, DbErr> {
-    Ok(state::<StandingRow>(connection, 1).await?.and_then(|row| row.receipt_from))
+    Ok(state::<StandingRow>(connection, 1)
+        .await?
+        .and_then(|row| row.desk.unsettled.map(|parked| parked.first_entry).or(row.receipt_from)))
 }
 
 /// The head before the oldest entry that is still kept.

@@ -4,6 +4,7 @@
 //! only the uncommitted command in progress, whose sender must check the view before retrying.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use actix::Message;
 use futures_util::future::LocalBoxFuture;
@@ -16,6 +17,7 @@ use serde::Serialize;
 use crate::accounts::{Accounts, CustomerAnswered, LookAtAccounts, Released, Told};
 use crate::books::Books;
 use crate::counter::Devices;
+use crate::counter::light::FiscalLight;
 use crate::dialogue::Dialogue;
 use crate::participants::{Participants, TellEnds};
 use crate::recovery::Comparison;
@@ -38,6 +40,16 @@ pub struct ShowTill;
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
 struct FinishBegun;
+
+/// Check that the fiscal device answers.
+///
+/// Sender: the till itself. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "()")]
+struct CheckFiscal;
+
+/// Rare, because commands wait while a silent device is asked.
+const CHECK_FISCAL_EVERY: Duration = Duration::from_secs(30);
 
 pub struct Till {
     pub(crate) books: Books,
@@ -90,9 +102,13 @@ impl Till {
             training: Training::new(ports.counter.training),
             views: ports.views,
         };
+        till.books.vat_rates.of_driver = till.devices.fiscal.vat_rates();
         if let Some(receipt) = till.books.receipt().filter(|receipt| !receipt.is_unfinished()) {
             till.dialogue.last_line = receipt.lines().last().map(|line| line.number);
             till.dialogue.restored = Some("restored_open_receipt");
+        }
+        if let Err(error) = till.dialogue.restore_closed(&till.books).await {
+            tracing::warn!(%error, "cannot show the last receipt");
         }
         till.show();
         Ok(till)
@@ -105,6 +121,10 @@ impl Actor for Till {
     async fn started(&mut self, scope: &Scope<Till>) -> Result<(), StartError> {
         if self.books.owes() || self.books.receipt().is_some() {
             scope.me::<FinishBegun>().nudge(FinishBegun);
+        }
+        if self.books.settings.fiscal_light == FiscalLight::Checked {
+            scope.every(CHECK_FISCAL_EVERY, || CheckFiscal);
+            scope.me::<CheckFiscal>().nudge(CheckFiscal);
         }
         self.accounts.started(&self.books, scope);
         self.participants.started(scope);
@@ -137,11 +157,21 @@ impl Handle<FinishBegun> for Till {
         if self.books.owes() {
             self.finish_what_was_begun().await;
         }
+        self.books.withdraw_credit().await;
         // The till may have stopped after adding a line but before participants reacted to it.
         if let Err(error) = self.participants.lines_changed(&mut self.books).await {
             tracing::warn!(%error, "a participant failed to process the open receipt");
         }
         self.show();
+    }
+}
+
+impl Handle<CheckFiscal> for Till {
+    async fn handle(&mut self, _: CheckFiscal, _: &Scope<Till>) {
+        let idle = self.books.receipt().is_none() && !self.books.owes() && self.training.till().is_none();
+        if idle && self.devices.check_fiscal(&self.books).await {
+            self.show();
+        }
     }
 }
 

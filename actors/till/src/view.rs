@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use domain::money::Money;
 use domain::receipt::{AskedFor, Receipt, State};
+use domain::tender::TenderKind;
 use messages::v1::view::{Light, Locked, TerminalWork, TillMode, TillView};
 
 use crate::books::Books;
-use crate::paying::cash_rounding;
+use crate::paying::due_by;
 use crate::till::Till;
-use crate::wire;
+use crate::{exchange, wire};
 
 pub(crate) fn mode(books: &Books) -> TillMode {
     let (desk, receipt) = (books.desk(), books.receipt());
@@ -46,8 +47,10 @@ impl Till {
             // Keep the real till's version, so that no screen mistakes this for an old view.
             return TillView { version: self.version, training: true, ..training.view() };
         }
-        let (books, dialogue, trouble) = (&self.books, &self.dialogue, self.devices.trouble.as_ref());
+        let (books, dialogue) = (&self.books, &self.dialogue);
         let (desk, receipt, now) = (books.desk(), books.receipt(), books.now());
+        let closed =
+            dialogue.closed.as_ref().filter(|closed| books.shift().is_ok_and(|shift| shift.number == closed.shift));
         let nothing_known = Light { works: false, since: None, reason: None };
         TillView {
             version: self.version,
@@ -64,13 +67,9 @@ impl Till {
             total: receipt.map_or(Money::ZERO, Receipt::total),
             discount: receipt.map_or(Money::ZERO, Receipt::discount),
             tenders: receipt.map(wire::tenders).unwrap_or_default(),
-            due: receipt.map_or(Money::ZERO, Receipt::due),
-            change: dialogue.last_change,
-            fiscal: Light {
-                works: trouble.is_none(),
-                since: trouble.map(|trouble| trouble.since),
-                reason: trouble.map(|trouble| trouble.reason.clone()),
-            },
+            due: books.due().unwrap_or_default(),
+            change: closed.map(|closed| closed.change),
+            fiscal: self.devices.fiscal_light(books),
             // Filled in by the node that shows the view, which knows the state of the connection.
             server: nothing_known,
             unsent: 0,
@@ -81,19 +80,29 @@ impl Till {
             training: books.settings.training,
             customer: receipt.and_then(|receipt| receipt.customer().map(str::to_owned)),
             discounts: receipt.map(wire::discounts).unwrap_or_default(),
-            due_in_cash: receipt.map_or(Money::ZERO, |receipt| receipt.due_in_cash(cash_rounding(books))),
-            locked: desk.locked.map(|(since, break_)| Locked { operator: books.operator_name(), since, break_ }),
+            due_in_cash: receipt.map_or(Money::ZERO, |receipt| due_by(books, receipt, TenderKind::Cash)),
+            locked: desk.locked.zip(desk.operator.as_ref()).map(|((since, break_), by)| Locked {
+                operator: by.name.clone(),
+                number: by.number.clone(),
+                since,
+                break_,
+            }),
             terminal: receipt.and_then(Receipt::asked).map(|asked| TerminalWork {
                 tender: asked.kind,
                 amount: asked.amount,
                 since: self.devices.terminal_since.unwrap_or(now),
                 gives_back: !matches!(asked.for_what, AskedFor::Payment),
             }),
-            parked: books.parked,
+            parked: books.parked.saturating_add(u32::from(desk.unsettled.is_some())),
             account: receipt
                 .filter(|receipt| receipt.customer().is_some())
                 .map(|receipt| Box::new(self.accounts.shown(books, receipt))),
             disk_percent: books.disk.room().worrying(),
+            closed: closed.filter(|_| receipt.is_none()).cloned(),
+            returned: closed.and(dialogue.returned.as_ref()).filter(|_| receipt.is_none()).cloned(),
+            exchange: exchange::shown(books),
+            approval: dialogue.approval().cloned().map(Box::new),
+            unsettled: desk.unsettled.as_ref().map(|unsettled| unsettled.payment.clone()),
         }
     }
 }

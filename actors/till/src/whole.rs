@@ -1,6 +1,7 @@
 //! Complete receipts from a replay. Everything up to payment is decided before anything is stored, so that a refusal
 //! leaves nothing behind. One commit then stores it with the device's baseline, and a second closes it.
 
+use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::receipt::{Input, NewLine, ReceiptKind, State, Tender};
 use domain::refusal::Refusal;
@@ -9,7 +10,7 @@ use domain::tender::TenderKind;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::till::{TillError, TillReply, WholeLine, WholeReceipt};
 
-use crate::accounts::{customer_digits, permit_given_by, settles};
+use crate::accounts::{customer_digits, permit_given_by, refund_to_account, settles};
 use crate::books::{Books, not_read, refused};
 use crate::counter::fiscal;
 use crate::desk::SignedOn;
@@ -17,6 +18,7 @@ use crate::draft::Draft;
 use crate::finding::sale;
 use crate::goods;
 use crate::paying::drawer_holds;
+use crate::refunds::{refundable, was_debited};
 use crate::saga::closed_reply;
 use crate::staff::noted_grants;
 use crate::store::Changes;
@@ -56,7 +58,13 @@ impl Till {
         };
         let kind = if of.is_some() { ReceiptKind::Return } else { kind };
         // No terminal is used: the script says that the receipt was paid.
-        let tenders = tenders.into_iter().map(|tender| Tender::new(tender.tender, tender.amount)).collect();
+        let mut tenders: Vec<_> = tenders.into_iter().map(|tender| Tender::new(tender.tender, tender.amount)).collect();
+        if tenders.iter().any(|tender| tender.kind == TenderKind::Exchange) {
+            return Err(refused(Refusal::TenderNotTaken(TenderKind::Exchange)));
+        }
+        if let Some(found) = &back_of {
+            tenders = refunds(books, found, tenders).await?;
+        }
         let customer = customer.map(|number| customer_digits(&number)).transpose().map_err(refused)?;
         let goods = Goods { sale: back_of, lines, customer };
         let reply = self.at_once(kind, operator, goods, tenders).await?;
@@ -104,7 +112,7 @@ impl Till {
             // Nothing goes to the fiscal device, so one commit is enough.
             let (closing, closed) = self.closing(&draft.receipt, None)?;
             self.books.commit(Changes::of(draft.records).and(permitted).and(closing)).await?;
-            self.dialogue.last_change = Some(closed.change);
+            self.dialogue.note_closed(closed.clone());
             return Ok(closed_reply(closed));
         };
         let baseline = fiscal::baseline(&mut *devices.fiscal).await;
@@ -117,6 +125,31 @@ impl Till {
             Err(error) => Err(devices.wait(books, error.into())),
         }
     }
+}
+
+/// The tenders of a return, one per kind. A card or an account that paid gets no more than is left of its payment.
+async fn refunds(books: &Books, found: &FoundReceipt, tenders: Vec<Tender>) -> Result<Vec<Tender>, TillError> {
+    let (sale, left) = (&found.receipt, refundable(books, found).await?);
+    let mut refunds: Vec<Tender> = Vec::new();
+    for tender in tenders {
+        let adds_up = tender.amount.is_positive() && tender.amount <= AMOUNT_MAX;
+        match refunds.iter_mut().find(|known| known.kind == tender.kind && known.amount <= AMOUNT_MAX && adds_up) {
+            Some(known) => known.amount += tender.amount,
+            None => refunds.push(tender),
+        }
+    }
+    for refund in &mut refunds {
+        let (kind, amount) = (refund.kind, refund.amount);
+        if kind.is_electronic() && sale.tenders.iter().any(|paid| paid.tender == kind) {
+            left.only_to(kind, amount).map_err(refused)?;
+        }
+        if was_debited(sale, kind)
+            && let Some(to_account) = refund_to_account(books, found, kind, None, amount).await?
+        {
+            *refund = to_account;
+        }
+    }
+    Ok(refunds)
 }
 
 async fn whole_lines(books: &Books, lines: Vec<WholeLine>) -> Result<Vec<NewLine>, TillError> {

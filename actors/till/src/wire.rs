@@ -90,6 +90,7 @@ pub(crate) fn operation(movement: &Movement) -> accounts::AccountOperation {
         amount: movement.amount,
         lots: movement.lots.clone(),
         of: movement.of,
+        left: movement.left,
     }
 }
 
@@ -124,6 +125,11 @@ pub(crate) fn receipt(
         of_fiscal: opening.of_fiscal.clone(),
         customer: receipt.customer().map(str::to_owned),
         discounts: discounts(receipt),
+        reductions: receipt
+            .reductions()
+            .iter()
+            .map(|(&line, &(quantity, amount))| v1::Reduction { line, quantity, amount })
+            .collect(),
         approvals: receipt
             .approvals()
             .iter()

@@ -12,6 +12,8 @@ mod cash;
 mod change;
 #[path = "till/clawback.rs"]
 mod clawback;
+#[path = "till/codes.rs"]
+mod codes;
 #[path = "till/crashes.rs"]
 mod crashes;
 #[path = "till/disks.rs"]
@@ -19,6 +21,8 @@ mod disks;
 #[path = "../../../tests/effort.rs"]
 #[allow(dead_code)]
 mod effort;
+#[path = "till/exchange.rs"]
+mod exchange;
 #[path = "till/faults.rs"]
 mod faults;
 #[path = "till/goods.rs"]
@@ -37,6 +41,8 @@ mod parking;
 mod participants;
 #[path = "till/people.rs"]
 mod people;
+#[path = "till/prices.rs"]
+mod prices;
 #[path = "till/random.rs"]
 mod random;
 #[path = "till/refunds.rs"]
@@ -49,11 +55,19 @@ mod reversals;
 mod rights;
 #[path = "till/sales.rs"]
 mod sales;
+#[path = "till/settings.rs"]
+mod settings;
 #[path = "till/settling.rs"]
 mod settling;
 #[path = "till/shop.rs"]
 mod shop;
 #[path = "till/skew.rs"]
 mod skew;
+#[path = "till/slips.rs"]
+mod slips;
+#[path = "till/split_refunds.rs"]
+mod split_refunds;
 #[path = "till/terminals.rs"]
 mod terminals;
+#[path = "till/vat_rates.rs"]
+mod vat_rates;

@@ -9,7 +9,7 @@ use super::{
     Sign, State, Tender, off, pricing,
 };
 use crate::claims::{Claim, ClaimKind};
-use crate::money::Money;
+use crate::money::{Money, Price};
 use crate::quantity::Quantity;
 use crate::refusal::Refusal;
 use crate::rounding::{self, CashRounding};
@@ -28,6 +28,10 @@ pub enum Input {
         quantity: Option<Quantity>,
     },
     Discount(Discount),
+    /// `None`: the discounts of the whole receipt.
+    RemoveDiscount {
+        line: Option<u32>,
+    },
     ChangePrice {
         line: u32,
         price: Money,
@@ -50,6 +54,8 @@ pub enum Input {
     Burn(Box<Burn>),
     /// Give back what was last taken from an account.
     GiveBack,
+    /// Undo the last tender that no terminal approved or, if there is none, the points.
+    UndoTender,
     /// What a return does to accounts.
     Settle(Vec<Movement>),
     /// The buyer is at least this old.
@@ -138,6 +144,8 @@ impl Receipt {
                 _ => Err(Refusal::NothingWaits),
             },
             Input::Burn(burn) => self.decide_burn(burn),
+            Input::RemoveDiscount { line } => self.decide_remove_discount(*line),
+            Input::UndoTender => self.decide_undo_tender(),
             Input::GiveBack => self.decide_give_back(),
             Input::Settle(movements) => self.only_if(takes_money && self.opening.kind == ReceiptKind::Return, || {
                 Event::AccountsSettled { movements: movements.clone() }
@@ -197,7 +205,7 @@ impl Receipt {
         }
     }
 
-    fn lines_may_change(&self) -> Result<(), Refusal> {
+    pub(super) fn lines_may_change(&self) -> Result<(), Refusal> {
         match self.state {
             State::Open if self.taxed => Err(Refusal::PaymentBegun),
             State::Open if self.burn.is_some() => Err(Refusal::PointsBurned),
@@ -235,7 +243,7 @@ impl Receipt {
     }
 
     /// `events`, followed by the lines that discounts then reprice.
-    fn repriced(&self, mut events: Vec<Event>) -> Result<Vec<Event>, Refusal> {
+    pub(super) fn repriced(&self, mut events: Vec<Event>) -> Result<Vec<Event>, Refusal> {
         let discounted = |event: &Event| matches!(event, Event::Discounted(_));
         if self.discounts.is_empty() && !events.iter().any(discounted) {
             return Ok(events);
@@ -260,7 +268,7 @@ impl Receipt {
         // A sale that was rounded up has lines with negative discounts; they are returned as they were.
         let discount = off::sum(&new.off);
         let is_surcharge = discount.is_negative() && new.source != LineSource::Returned;
-        let sums = [Some(price), new.amount, new.vat];
+        let sums = [Some(price.rounded()), new.amount, new.vat];
         if is_surcharge || sums.iter().flatten().any(|sum| sum.is_negative()) {
             return Err(Refusal::AmountNegative);
         }
@@ -308,7 +316,7 @@ impl Receipt {
         if line.source.has_fixed_sum() {
             return Err(Refusal::FixedSum(number));
         }
-        if line.traits.mark.is_some() {
+        if line.traits.mark.is_some() || line.traits.load.is_some() {
             return Err(Refusal::OneUnit(number));
         }
         let mut events = vec![changed(line, quantity)?];
@@ -379,7 +387,7 @@ impl Receipt {
         if price.is_negative() {
             return Err(Refusal::AmountNegative);
         }
-        let amount = amount_of(price, line.quantity)?;
+        let amount = amount_of(price.into(), line.quantity)?;
         if self.total - line.amount + amount > AMOUNT_MAX {
             return Err(Refusal::AmountTooLarge);
         }
@@ -406,7 +414,7 @@ impl Receipt {
         if line.source.has_fixed_sum() {
             return Err(Refusal::FixedSum(number));
         }
-        if line.traits.mark.is_some() {
+        if line.traits.mark.is_some() || line.traits.load.is_some() {
             return Err(Refusal::OneUnit(number));
         }
         let quantity = line.quantity - voided;
@@ -430,11 +438,11 @@ fn part_voided(line: &Line, quantity: Quantity) -> Result<Event, Refusal> {
     Ok(Event::LinePartVoided { line: line.number, voided, quantity, amount, vat })
 }
 
-fn amount_of(price: Money, quantity: Quantity) -> Result<Money, Refusal> {
+fn amount_of(price: Price, quantity: Quantity) -> Result<Money, Refusal> {
     if !quantity.is_positive() {
         return Err(Refusal::QuantityNotPositive);
     }
-    if price > AMOUNT_MAX || quantity > QUANTITY_MAX {
+    if price.rounded() > AMOUNT_MAX || quantity > QUANTITY_MAX {
         return Err(Refusal::AmountTooLarge);
     }
     let amount = rounding::line_amount(price, quantity);

@@ -12,7 +12,7 @@ use crate::claims::{Claim, ClaimKind};
 use crate::fiscal_code::FiscalCode;
 use crate::hours::Hours;
 use crate::ids::{ItemCode, OperatorNumber, ReceiptId};
-use crate::money::Money;
+use crate::money::{Money, Price};
 use crate::quantity::{Quantity, Unit};
 use crate::vat::VatRate;
 use crate::word::word_of;
@@ -80,7 +80,7 @@ pub struct Line {
     pub code: ItemCode,
     pub name: String,
     pub quantity: Quantity,
-    pub price: Money,
+    pub price: Price,
     /// The sum of `off`; journals of earlier versions have nothing else.
     pub(super) discount: Money,
     /// What the customer pays for it, or gets for it.
@@ -105,6 +105,11 @@ impl Line {
     pub(super) fn mark_released(&self) -> Option<Event> {
         let mark = self.traits.mark.as_ref()?;
         Some(Event::Released { kind: ClaimKind::Mark, key: mark.identity.clone() })
+    }
+
+    /// On a return: the line needs no right, and counts against no limit of returns without a receipt.
+    pub fn is_bought_back(&self) -> bool {
+        self.traits.buy_back && self.source == LineSource::Catalogue
     }
 
     pub fn off(&self) -> &[Off] {
@@ -138,6 +143,9 @@ pub struct LineTraits {
     pub points: Money,
     /// Set if the line loads this gift card or account.
     pub load: Option<Load>,
+    /// Any cashier may take the item back without a receipt, at its catalogue price.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub buy_back: bool,
 }
 
 impl LineTraits {
@@ -160,7 +168,7 @@ pub struct Mark {
 pub struct NewLine {
     pub code: ItemCode,
     pub name: String,
-    pub price: Money,
+    pub price: Price,
     pub quantity: Quantity,
     pub off: Vec<Off>,
     /// The final sum, for sources that have one.
@@ -324,6 +332,10 @@ pub enum Event {
         vat: Money,
     },
     Discounted(Discount),
+    /// `None`: the discounts of the whole receipt.
+    DiscountRemoved {
+        line: Option<u32>,
+    },
     /// Discounts changed what these lines cost.
     Repriced {
         lines: Vec<Priced>,
@@ -389,6 +401,10 @@ pub enum Event {
     },
     /// A tender from an account is given back.
     TenderUndone {
+        tender: usize,
+    },
+    /// A tender that the cashier entered by mistake.
+    TenderRemoved {
         tender: usize,
     },
     /// Who the customer is, according to the processing centre.

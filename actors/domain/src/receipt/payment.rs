@@ -24,6 +24,16 @@ impl Asked {
 }
 
 impl Receipt {
+    /// The sum of the tenders of one kind, including any change.
+    pub fn tendered_as(&self, kind: TenderKind) -> Money {
+        self.tenders.iter().filter(|tender| tender.kind == kind).map(|tender| tender.amount).sum()
+    }
+
+    /// On a return: what is paid for goods that any cashier may buy back.
+    pub fn bought_back(&self) -> Money {
+        self.live_lines().filter(|line| line.is_bought_back()).map(|line| line.amount).sum()
+    }
+
     /// Whether a tender of `kind` and `amount` may be taken. Returns what is due for that kind.
     pub(super) fn may_tender(
         &self,
@@ -214,9 +224,7 @@ impl Receipt {
             (Some(_), None, None) => return Err(Refusal::PaymentNotReversed),
             (None, None, None) => self.change + out.iter().map(|line| line.amount).sum(),
         };
-        let cash: Money =
-            self.tenders.iter().filter(|tender| tender.kind == TenderKind::Cash).map(|tender| tender.amount).sum();
-        if change > cash {
+        if change > self.tendered_as(TenderKind::Cash) {
             return Err(Refusal::PaymentNotReversed);
         }
         events.extend(out.iter().map(|line| Event::LineVoided { line: line.number }));

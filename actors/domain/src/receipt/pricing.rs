@@ -77,7 +77,13 @@ pub fn hundredths_of(by: DiscountBy, sum: Money) -> u32 {
 
 /// Spread a rounding difference over the lines: `by` is negative if it favours the customer.
 pub(super) fn round(lines: &[Line], by: Money) -> Vec<Priced> {
-    let open: Vec<&Line> = lines.iter().filter(|line| !line.voided && line.source != LineSource::Returned).collect();
+    let mut open: Vec<&Line> =
+        lines.iter().filter(|line| !line.voided && line.source != LineSource::Returned).collect();
+    // A gift card keeps its face value if the goods can bear the difference.
+    let goods: Money = open.iter().filter(|line| line.traits.load.is_none()).map(|line| line.amount).sum();
+    if goods.is_positive() && goods >= -by {
+        open.retain(|line| line.traits.load.is_none());
+    }
     let weights: Vec<Money> = open.iter().map(|line| line.amount).collect();
     let parts = allocation::spread(by, &weights);
     open.iter()

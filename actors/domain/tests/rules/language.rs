@@ -68,7 +68,7 @@ pub(crate) fn line(code: &str, price: Money, quantity: Quantity, vat_rate: VatRa
     NewLine {
         code: ItemCode(code.to_owned()),
         name: code.to_owned(),
-        price,
+        price: price.into(),
         quantity,
         off: Vec::new(),
         amount: None,
@@ -136,6 +136,7 @@ pub(crate) fn account_yes(receipt: &Receipt, amount: Option<Money>) -> Movement 
         lots,
         of: None,
         online: true,
+        left: None,
     }
 }
 

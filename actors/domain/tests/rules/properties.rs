@@ -147,7 +147,7 @@ proptest! {
             name: "A".to_owned(),
             quantity,
             unit: Unit::Piece,
-            price: Money::from_minor(100),
+            price: Money::from_minor(100).into(),
             off: off::parts_of(Money::from_minor(points + off), Money::from_minor(points)),
             amount,
             vat_rate: rate,

@@ -125,6 +125,10 @@ pub enum AuditKind {
     OldLabel,
     /// A receipt that only the fiscal device has: the till lost its database before sending it.
     ReceiptMissing,
+    /// An item was refused because the fiscal device lacks its VAT rate. Subject: the item's code; reason: the rate.
+    VatRateMissing,
+    /// A sale was returned in order to be paid another way. Subject: its number; reason: "cash → card".
+    TenderCorrected,
 }
 
 /// Something that a loss-prevention report lists.

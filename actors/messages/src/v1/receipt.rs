@@ -3,7 +3,7 @@
 use chrono::{DateTime, FixedOffset, NaiveDate};
 pub use domain::fiscal_code::FiscalCode;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
-use domain::money::Money;
+use domain::money::{Money, Price};
 use domain::quantity::{Quantity, Unit};
 pub use domain::receipt::Sign as Fiscal;
 use domain::receipt::off::Off;
@@ -53,6 +53,9 @@ pub struct Receipt {
     /// Manual discounts, in the order in which they were given. Their sums are in the lines.
     #[serde(default)]
     pub discounts: Vec<ManualDiscount>,
+    /// Partial voids, at most one entry per line.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reductions: Vec<Reduction>,
     /// What a supervisor allowed on this receipt.
     #[serde(default)]
     pub approvals: Vec<Approved>,
@@ -112,6 +115,14 @@ pub struct ManualDiscount {
     pub reason: String,
 }
 
+/// What was taken off a line by lowering its quantity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reduction {
+    pub line: u32,
+    pub quantity: Quantity,
+    pub amount: Money,
+}
+
 /// One action that a supervisor allowed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approved {
@@ -129,7 +140,7 @@ pub struct ReceiptLine {
     pub code: ItemCode,
     pub name: String,
     pub quantity: Quantity,
-    pub unit_price: Money,
+    pub unit_price: Price,
     pub discount: Money,
     /// What the customer pays for the line.
     pub amount: Money,

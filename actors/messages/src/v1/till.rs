@@ -2,7 +2,7 @@
 
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
-use domain::money::Money;
+use domain::money::{Money, Price};
 use domain::quantity::Quantity;
 use domain::reason::Reason;
 pub use domain::receipt::DiscountBy;
@@ -56,7 +56,7 @@ pub enum TillCommand {
     },
     /// The answer to the pending command's prompt.
     Answer(Answer),
-    /// A supervisor's approval of the pending command.
+    /// A supervisor's approval of the pending command. `operator` may be the code of a badge, which needs no PIN.
     Approve {
         operator: OperatorNumber,
         pin: String,
@@ -86,6 +86,10 @@ pub enum TillCommand {
         by: DiscountBy,
         reason: String,
     },
+    /// Take off the discount of a line or, with `None`, the discounts of the whole receipt.
+    RemoveDiscount {
+        line: Option<u32>,
+    },
     ChangePrice {
         line: u32,
         price: Money,
@@ -106,7 +110,10 @@ pub enum TillCommand {
     },
     /// Undo the last debit from an account: a payment, or points.
     GiveBack,
-    /// Park the open receipt.
+    /// Undo the last payment that no terminal approved: cash, a card that the cashier vouched for, or a debit from an
+    /// account. With no such payment left, undo the points.
+    UndoTender,
+    /// Park the open receipt. One whose terminal answer was lost stays at this till, and blocks only that terminal.
     Park {
         name: String,
     },
@@ -129,9 +136,41 @@ pub enum TillCommand {
         text: String,
     },
     /// Return all of a sale, some of its lines, or (if `of` is `None`) open-price lines without a receipt.
+    ///
+    /// With a card or QR `tender` the money goes back as it was paid, that tender first. An account gets at most what
+    /// it paid, and the rest stays due. Cash refunds everything in cash.
     Return {
         of: Option<ReceiptId>,
         lines: Vec<ReturnLine>,
+        tender: TenderKind,
+    },
+    /// Show what `Return` to the card would pay back, and how. Changes nothing.
+    PlanReturn {
+        of: ReceiptId,
+        lines: Vec<ReturnLine>,
+    },
+    /// Find the lines of a sale that a scanned code means. Changes nothing.
+    PickReturn {
+        of: ReceiptId,
+        data: String,
+    },
+    /// Take lines of the sale `of` (none: all) back as payment for the open sale, or for a new one. Only the difference
+    /// is paid; if nothing is due, `Pay` of zero closes the sale and refunds the rest.
+    Exchange {
+        of: ReceiptId,
+        lines: Vec<ReturnLine>,
+    },
+    /// The same for an item that cashiers buy back without a receipt, such as an empty bottle.
+    BuyBack {
+        data: String,
+        quantity: Option<Quantity>,
+    },
+    /// Drop the goods that were to come back, and keep the sale.
+    CancelExchange,
+    /// Have a sale of this shift (`None`: the last receipt) paid by `tender` instead: it is returned as it was paid and
+    /// sold again at the same prices.
+    CorrectTender {
+        sequence: Option<u64>,
         tender: TenderKind,
     },
     /// Switch the next receipt between a sale and a return without a receipt.
@@ -190,6 +229,9 @@ pub enum Ask {
     /// Is the buyer that old?
     #[display("{name}: is the buyer {years} or older?")]
     Age { years: u8, name: String },
+    /// Which of the items that `code` means? Two to nine of them, the likeliest first.
+    #[display("{code} means several items: choose one of {}", listed(items))]
+    Item { code: String, items: Vec<ItemShown> },
     /// The code of this marked unit.
     #[display("{name}: scan the code of the unit itself")]
     Mark { name: String },
@@ -209,6 +251,10 @@ pub enum Ask {
     Approval { right: String },
 }
 
+fn listed(items: &[ItemShown]) -> String {
+    items.iter().map(|item| format!("{} ({}, {})", item.code, item.name, item.price)).collect::<Vec<_>>().join(", ")
+}
+
 impl Ask {
     pub fn code(&self) -> &'static str {
         self.into()
@@ -219,6 +265,7 @@ impl Ask {
 #[serde(rename_all = "snake_case")]
 pub enum Answer {
     OldEnough(bool),
+    Item(ItemCode),
     Mark(String),
     Price(Money),
     Quantity(Quantity),
@@ -245,7 +292,7 @@ impl From<Money> for Counted {
 pub struct ItemShown {
     pub code: ItemCode,
     pub name: String,
-    pub price: Money,
+    pub price: Price,
     pub unit: Unit,
     pub barcode: String,
 }
@@ -288,6 +335,12 @@ pub struct ReturnLine {
 pub struct TillReply {
     /// The receipt, when the command closed or cancelled one.
     pub receipt: Option<Box<Receipt>>,
+    /// The return that was closed together with `receipt`, in an exchange or a correction.
+    pub returned: Option<Box<Receipt>>,
+    /// What a return would pay back, in order. A `points` tender is money withheld for points already spent.
+    pub refund: Option<Vec<Tender>>,
+    /// The sold lines that a code means, the likeliest first, each with the quantity that one scan stands for.
+    pub picked: Option<Vec<ReturnLine>>,
     /// The number of the line that was added or changed.
     pub line: Option<u32>,
     pub change: Option<Money>,

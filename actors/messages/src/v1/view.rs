@@ -1,15 +1,16 @@
 //! What a till shows: plain data from which every screen of it is drawn.
 
 use chrono::{DateTime, FixedOffset};
-use domain::ids::{StoreId, TillId};
+use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::reason::Reason;
 use domain::receipt::ReceiptKind;
+use domain::rights::Asked;
 use domain::tender::TenderKind;
 use serde::{Deserialize, Serialize};
 
 use super::accounts::Identified;
-use super::receipt::{ManualDiscount, ReceiptLine, Tender};
+use super::receipt::{ManualDiscount, Receipt, ReceiptLine, Tender};
 use super::till::Ask;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,6 +70,41 @@ pub struct TillView {
     /// How full the disk is, in percent, once somebody should do something about it.
     #[serde(default)]
     pub disk_percent: Option<u64>,
+    /// The receipt that was closed last, until the next one begins. It survives a restart.
+    #[serde(default)]
+    pub closed: Option<Box<Receipt>>,
+    /// The return of the exchange whose sale is `closed`.
+    #[serde(default)]
+    pub returned: Option<Box<Receipt>>,
+    /// Goods that come back against the open sale. `due` and `due_in_cash` already allow for them.
+    #[serde(default)]
+    pub exchange: Option<Box<ExchangeShown>>,
+    /// What a supervisor is asked to approve.
+    #[serde(default)]
+    pub approval: Option<Box<ApprovalShown>>,
+    /// The payment of a parked receipt whose terminal answer was lost.
+    #[serde(default)]
+    pub unsettled: Option<TerminalWork>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExchangeShown {
+    pub lines: Vec<ReceiptLine>,
+    /// What the customer gets for them.
+    pub credit: Money,
+    /// The part of the credit that the sale does not use up, which is paid back.
+    pub refund: Money,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalShown {
+    pub asked: Asked,
+    /// The most of the same that the cashier may do alone. `None`: the cashier lacks the right altogether.
+    pub limit: Option<Asked>,
+    /// The name of the item. `None`: it is about the whole receipt, or about no goods.
+    pub item: Option<String>,
+    /// The money at stake: the discount, the voided sum, the new price, the refund, the cash moved.
+    pub amount: Option<Money>,
 }
 
 /// A customer at the till.
@@ -90,6 +126,7 @@ pub struct CustomerAccount {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Locked {
     pub operator: String,
+    pub number: OperatorNumber,
     pub since: DateTime<FixedOffset>,
     /// The operator is on a break, not just away for a moment.
     pub break_: bool,

@@ -13,6 +13,7 @@ use super::Devices;
 use crate::books::{Books, refused};
 use crate::settings::SagaStep;
 use crate::store::Changes;
+use crate::unsettled::terminal_is_free;
 
 /// How many times a silent terminal is asked for the outcome before a person must step in.
 const TRIES_MAX: u32 = 3;
@@ -45,6 +46,7 @@ impl Devices {
         amount: Money,
         for_what: AskedFor,
     ) -> Result<(), TillError> {
+        terminal_is_free(books, kind)?;
         let Some(terminal) = self.terminal(kind) else { return Err(refused(Refusal::NoTerminal)) };
         let mark = terminal.mark().await.map_err(|error| refused(Refusal::Terminal(error.into())))?;
         books.record(&Input::AskTerminal(Asked { kind, amount, for_what, mark })).await?;

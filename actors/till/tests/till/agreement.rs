@@ -33,6 +33,7 @@ pub(crate) async fn agree(shop: &Shop, counter: &Counter) {
     };
     assert_eq!(net(&shop.card.charges()), banked(TenderKind::Card), "the bank's cards");
     assert_eq!(net(&shop.qr.charges()), banked(TenderKind::Qr), "the bank's QR payments");
+    assert_eq!(banked(TenderKind::Exchange), Money::ZERO, "both halves of every exchange");
     let sent: Vec<Receipt> = counter
         .outbox()
         .await
@@ -114,7 +115,8 @@ fn device_agrees(shop: &Shop, closed: &[Receipt]) {
             *by_group.entry((line.tax_group, kind(document.kind))).or_default() += line.amount;
         }
     }
-    for ((tender, kind), sum) in sums(closed) {
+    // Exchanged goods are neither cash nor a bank's money.
+    for ((tender, kind), sum) in sums(closed).into_iter().filter(|((tender, _), _)| *tender != TenderKind::Exchange) {
         *paid.entry((tender == TenderKind::Cash, kind)).or_default() -= sum;
     }
     assert!(paid.values().all(|sum| sum.is_zero()), "the device by payment: {paid:?}");

@@ -120,7 +120,7 @@ fn retail_s23_prices_are_those_of_now_unless_the_shop_keeps_them() {
             counter.give(park("")).await;
             for (code, price) in [("MILK", "94.90"), ("CHEESE", "800.00")] {
                 let mut item = counter.item(code).await;
-                item.price = money(price);
+                item.price = money(price).into();
                 counter.put_item(&item).await;
             }
             let notes = counter.give(ONLY).await.notes;

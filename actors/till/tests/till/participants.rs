@@ -121,7 +121,7 @@ fn ticket(seat: &str) -> NewLine {
     NewLine {
         code: ItemCode(seat.to_owned()),
         name: format!("Seat {seat}"),
-        price: money("500.00"),
+        price: money("500.00").into(),
         quantity: Quantity::ONE,
         off: Vec::new(),
         amount: None,

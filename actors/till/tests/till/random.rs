@@ -142,7 +142,12 @@ impl Story<'_> {
     /// Whatever was begun is finished, or given up.
     async fn settle(&mut self, counter: &Counter) -> Lived<()> {
         for _ in 0..10 {
-            let end = match counter.view().await.mode {
+            let view = counter.view().await;
+            let end = match view.mode {
+                // The bank does not take back a refund, so the rest must be paid too.
+                TillMode::Paying if view.kind == domain::receipt::ReceiptKind::Return => {
+                    pay(TenderKind::Cash, &view.due.to_string())
+                }
                 TillMode::WaitingForTerminal => TillCommand::Resume,
                 TillMode::WaitingForFiscal => match self.dice.below(3) {
                     0 => TillCommand::Cancel,

@@ -109,10 +109,7 @@ fn a_mixed_sale_goes_back_as_it_was_paid() {
         counter.sell("2", "COFFEE").await;
         counter.give(pay(Card, "500.00")).await;
         let sale = closed(counter.cash("300.00").await);
-        // All of it at once is more than the card paid, and more than the cash.
-        assert_eq!(counter.refused(back(sale.uid, &[], Card)).await, "terminal");
-        counter.give(pay(Card, "500.00")).await;
-        let returned = closed(counter.cash("198.00").await);
+        let returned = closed(counter.give(back(sale.uid, &[], Card)).await);
         assert_eq!((returned.kind, returned.total), (ReceiptKind::Return, money("698.00")));
         assert_eq!(net(&shop.card.charges()), Money::ZERO);
         assert_eq!(counter.give(TillCommand::ReportX).await.totals.expect("totals").cash_expected, Money::ZERO);

@@ -9,7 +9,8 @@ use messages::v1::document::AuditKind;
 use messages::v1::till::{TillCommand, TillError};
 use messages::v1::view::TillMode;
 
-use crate::shop::{Counter, Shop, closed, money, pay, sell};
+use crate::agreement::agree;
+use crate::shop::{Counter, Shop, close_shift, closed, money, pay, sell};
 
 /// What the bank moved: to the shop above zero, back below it.
 pub(crate) fn net(charges: &[Charge]) -> Money {
@@ -128,8 +129,8 @@ fn a_supervisor_says_what_a_dead_terminal_did() {
             dies_with_its_yes(&shop, counter).await;
             let settle = TillCommand::SettleConflict { made, reason: "its slip".to_owned() };
             assert_eq!(counter.lacks(settle).await, "resolve_conflict");
-            assert_eq!(counter.refused(crate::shop::approve("5", "5555")).await, "missing_right");
-            let reply = counter.give(crate::shop::approve("1", "1111")).await;
+            assert_eq!(counter.refused(crate::shop::approve("9", "9999")).await, "missing_right");
+            let reply = counter.give(crate::shop::approve("5", "5555")).await;
             assert_eq!(reply.receipt.is_some(), made);
             assert_eq!(counter.view().await.mode, TillMode::Selling);
             assert_eq!(counter.view().await.lines.len(), usize::from(!made));
@@ -232,5 +233,34 @@ fn retail_s34_a_refused_receipt_is_taken_apart_or_given_up() {
         let receipt = closed(counter.give(TillCommand::TakeOut { line: 1 }).await);
         assert_eq!((receipt.total, receipt.change), (money("89.90"), money("410.10")));
         counter.verify().await;
+    });
+}
+
+#[test]
+fn a_sale_with_a_lost_answer_is_parked_while_the_till_sells_on() {
+    let shop = Shop::staffed();
+    let (park, recall) = (TillCommand::Park { name: String::new() }, TillCommand::Recall { parked: None });
+    shop.run(async |counter| {
+        counter.open_shift_as("8", "4321", "0.00").await;
+        counter.sell("2", "COFFEE").await;
+        counter.cash("349.00").await;
+        dies_with_its_yes(&shop, counter).await;
+        assert!(!counter.view().await.fiscal.works, "the screen learns from the light that the answer was lost");
+        counter.give(park.clone()).await;
+        assert_eq!(counter.refused(recall.clone()).await, "waiting_for_terminal");
+        counter.give(park).await;
+    });
+    shop.card.set_fault(Fault::None);
+    shop.run(async |counter| {
+        let view = counter.view().await;
+        assert_eq!((view.parked, view.unsettled.map(|payment| payment.amount)), (1, Some(money("349.00"))));
+        counter.sell("1", "MILK").await;
+        assert_eq!(counter.refused(pay(Card, "89.90")).await, "payment_parked");
+        closed(counter.cash("89.90").await);
+        assert_eq!(counter.refused(close_shift("89.90")).await, "payment_parked");
+        let sale = closed(counter.give(recall.clone()).await);
+        assert_eq!((sale.total, shop.card.charges().len()), (money("698.00"), 1));
+        assert_eq!(counter.refused(recall).await, "nothing_parked");
+        agree(&shop, counter).await;
     });
 }

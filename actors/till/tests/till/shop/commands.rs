@@ -6,7 +6,7 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::DiscountBy;
 use domain::tender::TenderKind;
-use messages::v1::receipt::Receipt;
+use messages::v1::receipt::{Receipt, Tender};
 use messages::v1::till::{Counted, ItemChoice, ReturnLine, TillCommand, TillReply};
 
 pub(crate) fn money(text: &str) -> Money {
@@ -75,4 +75,9 @@ pub(crate) fn closed(reply: TillReply) -> Receipt {
 /// `rate: amount` of the VAT of a receipt.
 pub(crate) fn vat(receipt: &Receipt) -> Vec<String> {
     receipt.vat.iter().map(|vat| format!("{}: {}", vat.rate, vat.amount)).collect()
+}
+
+/// As "card 55.00, cash 85.00".
+pub(crate) fn tenders(tenders: &[Tender]) -> String {
+    tenders.iter().map(|paid| format!("{} {}", paid.tender.name(), paid.amount)).collect::<Vec<_>>().join(", ")
 }

@@ -1,0 +1,121 @@
+//! Corrects the tender of a closed sale. A fiscal document never changes, so the sale is returned as it was paid, and
+//! the same goods are sold again as a [`Linked`] receipt. All totals follow from these two ordinary documents.
+
+use domain::loyalty::{self, Programme};
+use domain::receipt::account::{KnownCustomer, MovementKind, PointsGiven};
+use domain::receipt::off::{self, OffBy};
+use domain::receipt::{Input, LineSource, PriceVat, ReceiptKind, VatRounding};
+use domain::refusal::Refusal;
+use domain::tender::TenderKind;
+use messages::v1::document::{AuditKind, AuditNoted};
+use messages::v1::receipt::{FoundReceipt, Receipt as Sale};
+use messages::v1::settings::Loyalty;
+use messages::v1::till::{TillError, TillReply};
+
+use crate::books::{Books, not_read, refused};
+use crate::draft::Draft;
+use crate::linked::Linked;
+use crate::returns::AS_PAID;
+use crate::store::{self, Changes};
+use crate::till::Till;
+use crate::{finding, unsettled, wire};
+
+impl Till {
+    pub(crate) async fn correct_tender(
+        &mut self,
+        sequence: Option<u64>,
+        tender: TenderKind,
+    ) -> Result<TillReply, TillError> {
+        let books = &self.books;
+        books.may_sell()?;
+        if books.receipt().is_some() {
+            return Err(refused(Refusal::ReceiptOpen));
+        }
+        if !is_money(tender) || (tender.needs_terminal() && !self.devices.has_terminal(tender)) {
+            return Err(refused(Refusal::TenderNotTaken(tender)));
+        }
+        unsettled::terminal_is_free(books, tender)?;
+        let found = correctable(books, sequence).await?;
+        let sale = &found.receipt;
+        if sale.tenders.iter().all(|paid| paid.tender == tender) {
+            return Err(refused(Refusal::SameTender));
+        }
+        let before: Vec<&str> = sale.tenders.iter().map(|paid| paid.tender.name()).collect();
+        let reason = format!("{} → {}", before.join(" + "), tender.name());
+        let note = books.audit(AuditKind::TenderCorrected, sale.sequence.to_string(), reason);
+        let note = note.map(|note| AuditNoted { receipt: Some(sale.uid), amount: Some(sale.total), ..note });
+        let linked = Changes::of(vec![Linked::record(&sold_again(books, &found)?, tender)?]).noting(note);
+        Box::pin(self.begin_return(&found, &[], AS_PAID, linked)).await
+    }
+}
+
+fn is_money(tender: TenderKind) -> bool {
+    tender == TenderKind::Cash || tender.is_electronic()
+}
+
+async fn correctable(books: &Books, sequence: Option<u64>) -> Result<FoundReceipt, TillError> {
+    let database = &books.database.reader;
+    let own = match sequence {
+        Some(sequence) => store::receipt_by_number(database, sequence).await.map_err(not_read)?,
+        None => store::last_closed(database, 1).await.map_err(not_read)?.pop(),
+    };
+    let shift = books.shift()?.number;
+    let own = own.filter(|sale| {
+        (sale.kind, sale.shift) == (ReceiptKind::Sale, shift)
+            && sale.tenders.iter().all(|paid| is_money(paid.tender))
+            && sale.accounts.iter().all(|moved| moved.kind == MovementKind::Earn)
+    });
+    let found = finding::sale(books, own.ok_or_else(|| refused(Refusal::NotCorrectable))?.uid).await?;
+    if found.returned.is_empty() { Ok(found) } else { Err(refused(Refusal::NotCorrectable)) }
+}
+
+/// The same goods at the same sums, less the rounding of cash.
+fn sold_again(books: &Books, found: &FoundReceipt) -> Result<Draft, TillError> {
+    let sale = &found.receipt;
+    let mut opening = books.opening(ReceiptKind::Sale, books.signed_on()?.number.clone(), None)?;
+    // The lines bring their VAT with them.
+    (opening.price_vat, opening.vat_rounding) = (PriceVat::Included, VatRounding::Line);
+    let sold = wire::sold(found);
+    let renumbered = |old: u32| (1..).zip(&sold).find(|(_, line)| line.line == old).map(|(new, _)| new);
+    let mut lines = Vec::with_capacity(sold.len());
+    for (line, before) in sold.iter().zip(sale.lines.iter().filter(|line| !line.voided && !line.load)) {
+        let mut new = line.part(line.quantity).map_err(refused)?;
+        new.off.retain(|off| off.by != OffBy::Rounding);
+        let rounded_off = off::sum(&line.off) - off::sum(&new.off);
+        (new.amount, new.vat) = (Some(line.amount + rounded_off), new.vat.filter(|_| rounded_off.is_zero()));
+        (new.source, new.of_line, new.traits.no_discount) = (LineSource::Label, None, true);
+        (new.traits.group, new.traits.deposit_of) = (before.group.clone(), before.deposit_of.and_then(renumbered));
+        lines.push(new);
+    }
+    let customer = sale.customer.clone().map(|number| Input::Customer { number });
+    let known = customer_then(books, sale).map(|known| Input::Known(Box::new(known)));
+    let mut draft = Draft::open(opening);
+    for input in std::iter::once(Input::Add(lines)).chain(customer).chain(known) {
+        draft.decide(&input).map_err(refused)?;
+    }
+    Ok(draft)
+}
+
+/// The customer as the sale knew them, so that the new sale earns what the return takes back: a daily cap leaves the
+/// same room, and a one-off campaign that gave nothing then gives nothing now.
+fn customer_then(books: &Books, sale: &Sale) -> Option<KnownCustomer> {
+    let (points, day) = (sale.customer.as_ref().and(sale.points.as_deref())?, sale.business_day);
+    let own = || sale.accounts.iter().filter(|earned| !earned.number.is_empty());
+    let given = |programme: &Programme| {
+        let asset = programme.asset;
+        let earned = own().filter(|earned| earned.asset == asset).map(|earned| earned.amount).sum();
+        let gave = |campaign| points.awards.iter().any(|award| (award.asset, award.campaign) == (asset, campaign));
+        let campaigns = programme.earn.iter().filter(|rule| !gave(rule.campaign)).map(|rule| (rule.campaign, day));
+        PointsGiven { asset, earned: programme.day_max.map(|max| (day, max - earned)), campaigns: campaigns.collect() }
+    };
+    let all = &books.section::<Loyalty>().programmes;
+    Some(KnownCustomer {
+        owner: own().next().map_or(0, |earned| earned.owner),
+        tier: points.tier.clone(),
+        birthday: points.birthday,
+        first_purchase: points.first_purchase,
+        referred_by: points.referred_by,
+        points: all.iter().filter_map(|any| loyalty::programme_on(all, any.asset, day)).map(given).collect(),
+        ..KnownCustomer::default()
+    })
+}

@@ -1,0 +1,101 @@
+//! A receipt that must follow the open one: the return of an exchange, or the new sale of a correction.
+//!
+//! Invariant TL-11: it waits in the desk without a number. Cancelling the open receipt drops it. The commit that closes
+//! the open receipt makes it due, and from then on the till does nothing else until it is opened, even after a crash.
+
+use domain::money::Money;
+use domain::receipt::{Event, Input, Opening, Receipt, Tender};
+use domain::refusal::Refusal;
+use domain::tender::TenderKind;
+use messages::codec::{BODY_BYTES_MAX, to_body};
+use messages::v1::till::{TillCommand, TillError, TillReply};
+use serde::{Deserialize, Serialize};
+
+use crate::books::{Books, refused};
+use crate::desk::Record;
+use crate::dialogue::Answers;
+use crate::draft::Draft;
+use crate::finding::sale;
+use crate::paying::due_by;
+use crate::store::Changes;
+use crate::till::Till;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Linked {
+    pub(crate) opening: Opening,
+    /// What follows the opening.
+    events: Vec<Event>,
+    /// How what is due of it is paid.
+    tender: TenderKind,
+    /// Set when the first receipt closes: how much of that one was paid in exchanged goods.
+    pub(crate) offset: Option<Money>,
+}
+
+impl Linked {
+    /// The record that makes `draft` follow the open receipt.
+    pub(crate) fn record(draft: &Draft, tender: TenderKind) -> Result<Record, TillError> {
+        let events = draft.records.iter().filter_map(Record::event).skip(1).cloned().collect();
+        let linked = Linked { opening: draft.receipt.opening().clone(), events, tender, offset: None };
+        // The desk is read back as one body.
+        if to_body(&linked).len() > BODY_BYTES_MAX / 2 {
+            return Err(refused(Refusal::TooManyLines));
+        }
+        Ok(Record::Linked(Box::new(linked)))
+    }
+
+    pub(crate) fn draft(&self) -> Draft {
+        Draft::replay(self.opening.clone(), &self.events)
+    }
+}
+
+impl Books {
+    pub(crate) fn linked_due(&self) -> Option<&Linked> {
+        self.desk().linked.as_deref().filter(|linked| linked.offset.is_some())
+    }
+
+    /// Opens the linked receipt if it is due, and returns the command that finishes it.
+    pub(crate) async fn open_linked(&mut self) -> Result<Option<TillCommand>, TillError> {
+        let Some(linked) = self.linked_due() else { return Ok(None) };
+        let mut draft = Draft::replay(self.reopening(&linked.opening)?, &linked.events);
+        if let Some(offset) = linked.offset.filter(|offset| offset.is_positive()) {
+            let tender = Tender::new(TenderKind::Exchange, offset);
+            draft.decide(&Input::Tender { tender, rounding: None }).map_err(refused)?;
+        }
+        let command = finishing(self, &draft.receipt, linked.tender);
+        self.commit(Changes::of(draft.records)).await?;
+        Ok(Some(command))
+    }
+}
+
+fn finishing(books: &Books, receipt: &Receipt, tender: TenderKind) -> TillCommand {
+    match receipt.opening().of {
+        _ if receipt.is_unfinished() => TillCommand::Resume,
+        Some(of) => TillCommand::Return { of: Some(of), lines: Vec::new(), tender },
+        None => TillCommand::Pay { tender, amount: due_by(books, receipt, tender), number: None },
+    }
+}
+
+impl Till {
+    /// Goes on with the linked receipt if the command that gave `done` made it due. The reply to a pair has the sale
+    /// as its `receipt` and the return as `returned`, whichever closed last.
+    pub(crate) async fn follow_up(&mut self, done: Result<TillReply, TillError>) -> Result<TillReply, TillError> {
+        let opened = self.books.open_linked().await;
+        match opened.map_err(|error| self.devices.wait(&self.books, error.to_string().into()))? {
+            None => done.map(|reply| self.dialogue.with_sale(reply)),
+            Some(command) => {
+                self.devices.trouble = None;
+                let back = self.books.receipt().filter(|receipt| receipt.customer().is_some());
+                if let Some(of) = back.and_then(|back| back.opening().of)
+                    && let Ok(found) = sale(&self.books, of).await
+                {
+                    // For the balance of points on the return.
+                    self.accounts.owner_of(&self.books, &found).await;
+                }
+                let second = Box::pin(self.run(command, Answers::default())).await?;
+                let first = done?;
+                let notes = [first.notes, second.notes].concat();
+                Ok(TillReply { returned: second.returned.or(first.receipt), notes, ..second })
+            }
+        }
+    }
+}

@@ -1,0 +1,156 @@
+//! Pays back the money of a return, by the rules of [`domain::refund`].
+
+use std::collections::BTreeSet;
+
+use domain::ids::ReceiptId;
+use domain::money::Money;
+use domain::receipt::account::MovementKind;
+use domain::receipt::{AskedFor, Input, Receipt, State, Tender};
+use domain::refund::Refundable;
+use domain::refusal::Refusal;
+use domain::rights::{Asked, Right};
+use domain::tender::TenderKind;
+use messages::v1::receipt::{self as v1, FoundReceipt};
+use messages::v1::requests::SaleBy;
+use messages::v1::till::{TillError, TillReply};
+
+use crate::accounts::{permit_given, put_back_left, refund_to_account, settle, settling};
+use crate::books::{Books, not_read, refused};
+use crate::finding::{ask_above, sale};
+use crate::paying::SEEN_ON_SLIP;
+use crate::store::{self, Changes};
+use crate::till::Till;
+use crate::wire::sold;
+
+impl Till {
+    /// What this till can still refund to each payment of a sale, after its earlier returns and the open one.
+    pub(crate) async fn refundable(&mut self, found: &FoundReceipt) -> Result<Refundable, TillError> {
+        let mut left = refundable(&self.books, found).await?;
+        for &kind in TenderKind::ALL.iter().filter(|kind| kind.needs_terminal()) {
+            if !self.devices.has_terminal(kind) {
+                left.deduct(Some(kind), left.left(kind));
+            }
+        }
+        Ok(left)
+    }
+
+    /// Refunds an amount that the cashier entered for the open return of the sale `of`.
+    pub(crate) async fn refund(
+        &mut self,
+        of: ReceiptId,
+        tender: Tender,
+        permitted: Changes,
+    ) -> Result<TillReply, TillError> {
+        if tender.kind.needs_terminal() && !self.devices.has_terminal(tender.kind) {
+            return Err(refused(Refusal::NoTerminal));
+        }
+        let begun = self.books.receipt().is_some_and(|receipt| *receipt.state() == State::Paying);
+        let found = match sale(&self.books, of).await {
+            // A half-paid return must not wait for the store.
+            Err(_) if begun && tender.kind == TenderKind::Cash => {
+                self.books.require(Asked::Right(Right::RefundInCash)).await?;
+                self.books.record(&Input::Tender { tender, rounding: None }).await?;
+                return self.paid_or_paying().await;
+            }
+            found => found?,
+        };
+        let left = self.refundable(&found).await?;
+        let mut parts = left.only_to(tender.kind, tender.amount).map_err(refused)?;
+        parts.iter_mut().for_each(|part| part.number.clone_from(&tender.number));
+        let Till { books, accounts, .. } = self;
+        let permitted = permitted.and(permit_cash(books, &left, &parts).await?);
+        let settling = settling(books, accounts, &found).await;
+        let permitted = permitted.and(permit_given(books, &settling.movements).await?);
+        books.commit_if_any(permitted).await?;
+        settle(books, settling).await?;
+        self.pay_back(&found, parts).await
+    }
+
+    /// Pays `parts` one after another. If one fails, the return stays open with the rest due.
+    pub(crate) async fn pay_back(&mut self, found: &FoundReceipt, parts: Vec<Tender>) -> Result<TillReply, TillError> {
+        // The whole refund may have been withheld for points.
+        let is_paid = self.books.receipt().is_some_and(Receipt::is_unfinished);
+        for part in parts.into_iter().filter(|_| !is_paid) {
+            if self.devices.has_terminal(part.kind) && part.amount.is_positive() {
+                let of = part.proof.map(|proof| proof.reference).filter(|of| !of.starts_with(SEEN_ON_SLIP));
+                let reply = self.ask_terminal(part.kind, part.amount, AskedFor::Refund { of }).await?;
+                if reply.receipt.is_some() {
+                    return Ok(reply);
+                }
+            } else {
+                pay_without_terminal(&mut self.books, found, Tender { proof: None, ..part }).await?;
+            }
+        }
+        self.paid_or_paying().await
+    }
+}
+
+/// Adds `part` as one tender, or as one for each account that it goes back to.
+async fn pay_without_terminal(books: &mut Books, found: &FoundReceipt, mut part: Tender) -> Result<(), TillError> {
+    loop {
+        let room = put_back_left(books, found, part.kind).await?;
+        let amount = if part.number.is_none() && room.is_positive() { part.amount.min(room) } else { part.amount };
+        let to_account = refund_to_account(books, found, part.kind, part.number.as_deref(), amount).await?;
+        let tender = to_account.unwrap_or_else(|| Tender { amount, ..part.clone() });
+        books.record(&Input::Tender { tender, rounding: None }).await?;
+        part.amount -= amount;
+        if part.amount.is_zero() {
+            return Ok(());
+        }
+    }
+}
+
+pub(crate) async fn refundable(books: &Books, found: &FoundReceipt) -> Result<Refundable, TillError> {
+    let sale = &found.receipt;
+    let can_take = |paid: &&v1::Tender| {
+        paid.tender.wallet().is_none() || paid.tender == TenderKind::Credit || was_debited(sale, paid.tender)
+    };
+    let payment = |paid: &v1::Tender| Tender { proof: paid.proof.clone(), ..Tender::new(paid.tender, paid.amount) };
+    let mut left = Refundable::new(sale.tenders.iter().filter(can_take).map(payment), sale.change);
+    let mut unexplained: Money = sold(found).iter().map(|line| line.up_to(line.returned, line.amount)).sum();
+    for paid in earlier_returns(books, found).await?.iter().flat_map(|earlier| &earlier.tenders) {
+        left.deduct(Some(paid.tender), paid.amount);
+        unexplained -= paid.amount;
+    }
+    // A return that cannot be read now is taken to have gone back as the sale was paid.
+    left.deduct(None, unexplained);
+    let open = books.receipt().filter(|receipt| receipt.opening().of == Some(sale.uid));
+    for paid in open.into_iter().flat_map(Receipt::tenders) {
+        left.deduct(Some(paid.kind), paid.amount);
+    }
+    Ok(left)
+}
+
+/// Whether an account of this kind paid. A replayed receipt may name such a tender without an account behind it.
+pub(crate) fn was_debited(sale: &v1::Receipt, kind: TenderKind) -> bool {
+    sale.accounts.iter().any(|moved| moved.kind == MovementKind::Spend && Some(moved.wallet) == kind.wallet())
+}
+
+/// The returns of a sale that can be read, here or above. The customer waits for at most one unanswered request.
+async fn earlier_returns(books: &Books, found: &FoundReceipt) -> Result<Vec<v1::Receipt>, TillError> {
+    let (mut returns, mut reachable) = (Vec::new(), true);
+    for uid in found.returned.iter().map(|returned| returned.by).collect::<BTreeSet<_>>() {
+        match store::receipt(&books.database.reader, uid).await.map_err(not_read)? {
+            None if reachable => match ask_above(books, &SaleBy::Uid(uid)).await {
+                Ok(above) => returns.extend(above.map(|found| found.receipt)),
+                Err(()) => reachable = false,
+            },
+            own => returns.extend(own),
+        }
+    }
+    Ok(returns)
+}
+
+pub(crate) fn cash_of(parts: &[Tender]) -> Money {
+    parts.iter().filter(|part| part.kind == TenderKind::Cash).map(|part| part.amount).sum()
+}
+
+/// The drawer must hold the cash among `parts`, and more cash than is left of the sale's needs a right.
+pub(crate) async fn permit_cash(books: &mut Books, left: &Refundable, parts: &[Tender]) -> Result<Changes, TillError> {
+    let cash = cash_of(parts);
+    books.shift()?.decide_drawer(cash).map_err(refused)?;
+    if cash > left.left(TenderKind::Cash) {
+        return books.permit_for(Asked::Right(Right::RefundInCash), cash).await;
+    }
+    Ok(Changes::default())
+}

@@ -1,0 +1,45 @@
+//! Split refunds, exchanges and corrected tenders, as the head office counts them.
+
+use backoffice::reports::{Arguments, find};
+use web::report::render;
+
+use crate::sandbox::check_and;
+
+#[test]
+fn the_head_office_agrees_after_split_refunds_an_exchange_and_a_correction() {
+    check_and(
+        r#"
+{"do":"open_shift","till":2,"operator":"2","pin":"2222","float":"5000.00"}
+{"do":"sell","till":1,"code":"COFFEE","quantity":"3"}
+{"do":"pay","tender":"card","amount":"400.00"}
+{"do":"pay","id":"sold","tender":"cash","amount":"700.00"}
+{"do":"return","of":"@sold","lines":[{"line":1,"quantity":"1"}],"tender":"card","expect":{"receipt.tenders.0.tender":"card"}}
+{"do":"settle"}
+{"do":"plan_return","till":2,"of":"@sold","expect":{"refund.0.amount":"51.00","refund.1.amount":"647.00"}}
+{"do":"exchange","of":"@sold","lines":[{"line":1,"quantity":"1"}]}
+{"do":"sell","code":"CHOC","quantity":"3"}
+{"do":"pay","tender":"cash","amount":"20.00","expect":{"receipt.change":"9.03","returned.total":"349.00"}}
+{"do":"sell","code":"CHOC"}
+{"do":"pay","tender":"cash","amount":"119.99"}
+{"do":"correct_tender","tender":"card","expect":{"receipt.tenders.0.tender":"card","returned.tenders.0.tender":"cash"}}
+{"do":"close_shift","counted":"5010.97","expect":{"over_short":"0.00"}}
+{"do":"close_shift","till":1,"counted":"5647.00","expect":{"over_short":"0.00"}}
+{"do":"settle"}
+"#,
+        async |chain| {
+            let database = chain.hq().expect("a head office").database().reader.clone();
+            let rows = async |name: &str, by: Option<&str>| {
+                let arguments = Arguments { by: by.map(str::to_owned), ..Arguments::default() };
+                let table = find(name).expect("a report").run(&database, &arguments).await.expect("rows");
+                render::json(&table).as_array().expect("rows").clone()
+            };
+            let sales = rows("sales", Some("tender")).await;
+            for (tender, net) in [("card", "170.99"), ("cash", "657.97"), ("exchange", "0.00")] {
+                assert!(sales.iter().any(|row| row["tender"] == tender && row["net"] == net), "{sales:?}");
+            }
+            let checks = rows("reconcile", None).await;
+            assert!(!checks.is_empty() && checks.iter().all(|row| row.to_string().contains("\"ok\"")), "{checks:?}");
+            assert!(backoffice::incidents::newest(&database, None, 10).await.expect("incidents").is_empty());
+        },
+    );
+}
