@@ -55,7 +55,8 @@ fn walk(folder: &Path, found: &mut Vec<PathBuf>) {
             if name != "target" && name != ".git" {
                 walk(&path, found);
             }
-        } else {
+        } else if name != ".git" {
+            // In a linked work tree `.git` is a file.
             found.push(path);
         }
     }
