@@ -272,6 +272,8 @@ async fn items_by_the_interface_and_a_file_with_a_bad_row() {
     assert_eq!(same.json::<Value>().await.unwrap()["unchanged"], 1);
     let broken = put("/api/v1/items/10", json!({"name": "Bread", "price": "95.0001", "vat": "10"})).await.unwrap();
     assert_eq!(broken.status(), StatusCode::BAD_REQUEST);
+    let too_fine = put("/api/v1/items/10", json!({"name": "Bread", "price": "95.001", "vat": "10"})).await.unwrap();
+    assert_eq!(too_fine.status(), StatusCode::UNPROCESSABLE_ENTITY);
     let negative = put("/api/v1/items/10", json!({"name": "Bread", "price": "-1", "vat": "10"})).await.unwrap();
     assert_eq!(negative.status(), StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(negative.json::<Value>().await.unwrap()["code"], "OS-1103");

@@ -70,7 +70,7 @@ async fn wrong_files() {
     let office = Office::open().await;
     let ask = signed_in(&office, Role::HqAdmin).await;
     let upload = |path: &str, file: &'static str| ask(Method::POST, path).body(file);
-    let no_column = ["items.csv:1 code: "; 2];
+    let no_column = ["items.csv:1 code: такой столбец не найден", "items.csv:1 code: такий стовпець не знайдено"];
     answers(upload("/catalogue/import", "price,vat\n"), StatusCode::UNPROCESSABLE_ENTITY, no_column).await;
 
     let by_api = upload("/api/v1/items/import", "code,name,price,vat\nA,,1,22\n");
