@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use actix::Message;
-use chrono::{FixedOffset, NaiveDate, Utc};
+use chrono::{FixedOffset, NaiveDate};
 use link::admit::TokenTable;
 use link::bell::Bell;
 use link::downlinks::{PeerStatus, Status, refresh_peers};
@@ -79,7 +79,7 @@ impl StoreNow {
 /// A snapshot of the whole chain.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TradeNow {
-    /// When it was taken, by the machine's clock.
+    /// When it was taken.
     pub at_ms: i64,
     /// After this moment it says nothing about who is online.
     pub valid_until_ms: i64,
@@ -189,7 +189,8 @@ impl Handle<Look> for TradeWatch {
         match look(&self.ports.database, &self.ports.clock, &mut self.today, links).await {
             Ok(now) => {
                 self.last_error = None;
-                let valid_until_ms = (Utc::now() + began.elapsed() * PAUSE_TIMES + GRACE).timestamp_millis();
+                let valid_until_ms =
+                    (self.ports.clock.now() + began.elapsed() * PAUSE_TIMES + GRACE).timestamp_millis();
                 self.ports.view.send_replace(Arc::new(TradeNow { valid_until_ms, ..now }));
             }
             Err(error) => {
@@ -240,7 +241,7 @@ async fn look(
         (store.day, store.by_hour) = (running.day, running.by_hour.clone());
     }
     Ok(TradeNow {
-        at_ms: Utc::now().timestamp_millis(),
+        at_ms: now.timestamp_millis(),
         valid_until_ms: 0,
         offset_s: now.offset().local_minus_utc(),
         stores: stores.into_iter().map(|(code, store)| StoreNow { code, ..store }).collect(),

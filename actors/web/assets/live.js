@@ -18,11 +18,13 @@ function take({ name, html, rows }) {
 function replace(name, html) {
   for (const part of document.querySelectorAll("[data-live]")) {
     if (part.dataset.live !== name || part.innerHTML === html) continue;
-    // Whoever is typing or tabbing in the part keeps it as it is until they leave.
-    if (part.contains(document.activeElement) && document.activeElement !== document.body) continue;
+    // Whoever is typing or tabbing in the part keeps it as it is until they leave. A click on a table does not count.
+    const focused = [...part.querySelectorAll(".scroll")].indexOf(document.activeElement);
+    if (focused < 0 && part.contains(document.activeElement)) continue;
     const scrolled = [...part.querySelectorAll(".scroll")].map((box) => box.scrollLeft);
     part.innerHTML = html;
     part.querySelectorAll(".scroll").forEach((box, index) => { box.scrollLeft = scrolled[index] ?? 0; });
+    part.querySelectorAll(".scroll")[focused]?.focus({ preventScroll: true });
   }
 }
 

@@ -57,7 +57,6 @@ pub struct ChainView<'a> {
 }
 
 impl TradeNow {
-    /// `now_ms` is the machine's time.
     pub fn view(&self, allowed: &Stores, now_ms: i64) -> ChainView<'_> {
         let stale_ms = (now_ms > self.valid_until_ms).then_some(self.at_ms);
         let stores = self.stores.iter().filter(|store| allowed.has(&store.code));

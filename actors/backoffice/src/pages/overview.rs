@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use actix_web::HttpResponse;
 use askama::Template;
-use chrono::Utc;
 use domain::money::Money;
 use web::charts;
 use web::live::Fragment;
@@ -57,8 +56,8 @@ struct Hours<'a> {
     table: Table,
 }
 
-fn fragments(words: &Words, now: &TradeNow, allowed: &Stores) -> [Fragment; 4] {
-    let now = &now.view(allowed, Utc::now().timestamp_millis());
+fn fragments(words: &Words, now: &TradeNow, allowed: &Stores, now_ms: i64) -> [Fragment; 4] {
+    let now = &now.view(allowed, now_ms);
     let drawn = |name, html: askama::Result<String>| Fragment { name, html: html.unwrap_or_default() };
     [
         warning(words, now),
@@ -157,12 +156,13 @@ fn stores(words: &Words, now: &ChainView<'_>) -> Table {
 
 pub async fn page(page: Page<ViewOverview, Trade>) -> Result<HttpResponse, Refusal> {
     let (words, now) = (&page.words, page.now.borrow().clone());
-    let [warning, figures, hours, stores] = fragments(words, &now, &page.visitor.stores).map(|part| part.html);
+    let [warning, figures, hours, stores] =
+        fragments(words, &now, &page.visitor.stores, page.clock.now_ms()).map(|part| part.html);
     let body = Body { words, warning, figures, hours, stores };
     page.draw_live(&page.say("overview-menu"), PATH, LIVE, &body)
 }
 
 pub async fn live(page: Page<ViewOverview, Trade>) -> Result<HttpResponse, Refusal> {
-    let allowed = page.visitor.stores.clone();
-    page.stream(page.now.clone(), move |words, now| fragments(words, now, &allowed).into())
+    let (allowed, clock) = (page.visitor.stores.clone(), page.clock.clone());
+    page.stream(page.now.clone(), move |words, now| fragments(words, now, &allowed, clock.now_ms()).into())
 }

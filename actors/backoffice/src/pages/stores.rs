@@ -2,7 +2,6 @@
 
 use actix_web::HttpResponse;
 use askama::Template;
-use chrono::Utc;
 use domain::money::Money;
 use link::downlinks::{CompareDatasets, PeerStatus};
 use messages::v1::catalogue::ITEMS;
@@ -150,15 +149,16 @@ fn tills(words: &Words, chain: &ChainView<'_>) -> Table {
         .or(words.say("tills-empty"))
 }
 
-fn fragments(words: &Words, now: &TradeNow, allowed: &Stores) -> [Fragment; 3] {
-    let chain = now.view(allowed, Utc::now().timestamp_millis());
+fn fragments(words: &Words, now: &TradeNow, allowed: &Stores, now_ms: i64) -> [Fragment; 3] {
+    let chain = now.view(allowed, now_ms);
     let drawn = |name, table: Table| Fragment { name, html: table.render().unwrap_or_default() };
     [warning(words, &chain), drawn("stores", stores(words, &chain)), drawn("tills", tills(words, &chain))]
 }
 
 pub async fn page(page: Page<ViewStores, Trade>) -> Result<HttpResponse, Refusal> {
     let (words, now) = (&page.words, page.now.borrow().clone());
-    let [warning, stores, tills] = fragments(words, &now, &page.visitor.stores).map(|part| part.html);
+    let [warning, stores, tills] =
+        fragments(words, &now, &page.visitor.stores, page.clock.now_ms()).map(|part| part.html);
     let body =
         Body { words, warning, stores, tills, operates: page.may(Right::OperateNode) && page.visitor.stores.is_all() };
     page.draw_live(&page.say("stores-menu"), PATH, LIVE, &body)
@@ -173,6 +173,6 @@ pub async fn compare(page: Page<OperateNode, Trade>) -> Result<HttpResponse, Ref
 }
 
 pub async fn live(page: Page<ViewStores, Trade>) -> Result<HttpResponse, Refusal> {
-    let allowed = page.visitor.stores.clone();
-    page.stream(page.now.clone(), move |words, now| fragments(words, now, &allowed).into())
+    let (allowed, clock) = (page.visitor.stores.clone(), page.clock.clone());
+    page.stream(page.now.clone(), move |words, now| fragments(words, now, &allowed, clock.now_ms()).into())
 }

@@ -117,6 +117,8 @@ fn the_audit_knows_all_kinds() {
         ConflictSettled,
         OldLabel,
         ReceiptMissing,
+        VatRateMissing,
+        TenderCorrected,
     ];
     let words = kinds.map(|kind| serde_json::to_value(kind).unwrap().as_str().unwrap().to_owned());
     assert_eq!(reports::find("audit").unwrap().takes[0].values, words);

@@ -236,7 +236,7 @@ impl Session<'_> {
             return Ok(());
         }
         if type_id == TILL_PRESENCE && self.peer.role == PeerRole::Store {
-            let (status, body) = match Presence::received(&body, Utc::now().timestamp_millis()) {
+            let (status, body) = match Presence::received(&body, self.wiring.settings.clock.now_ms()) {
                 Ok(presence) => {
                     self.show(line, |status| status.presence = Some(presence));
                     (ReplyStatus::Answered, Vec::new())

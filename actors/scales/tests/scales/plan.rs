@@ -150,7 +150,10 @@ fn a_department_sets_prefixes_and_the_label_format_and_takes_no_third_decimal() 
     let rules = [rule("25", BarcodeKind::Weight), rule("26", BarcodeKind::Pieces)];
     goods.rules = InStoreRules::new(rules.map(|rule| rule.checked().expect("it makes sense")).into());
     let department = ScaleDepartment { weight_prefix: 25, piece_prefix: 26, label: 3, ..ScaleDepartment::default() };
-    let wanted = wanted(&goods, &department, &Abilities { labels_max: 5, ..abilities() });
+    let scale = place("scale", 0).settings;
+    let setup = LabelScaleSetup { weight_prefix: 25, piece_prefix: 26, ..LabelScaleSetup::default() };
+    let abilities = Abilities { labels_max: 5, ..(scale.protocol.driver)(scale.connector, setup).abilities() };
+    let wanted = wanted(&goods, &department, &abilities);
     let sent: Vec<_> = wanted.items.values().map(|article| (article.item.barcode_prefix, article.item.label)).collect();
     assert_eq!(sent, [(25, 3), (26, 3)]);
     assert_eq!(wanted.left_out[0].why.to_string(), "its price has three decimals");
