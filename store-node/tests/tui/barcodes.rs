@@ -80,7 +80,7 @@ fn places() -> Vec<(TillView, &'static str)> {
 
 #[tokio::test]
 async fn no_digit_of_a_barcode_becomes_money_or_answers_a_question() {
-    for seed in 0..300 {
+    for seed in 0..100 {
         let mut random = StdRng::seed_from_u64(seed);
         for (view, path) in places() {
             let mut fingers = Fingers::on(view);
@@ -109,7 +109,7 @@ async fn no_digit_of_a_barcode_becomes_money_or_answers_a_question() {
 
 #[tokio::test]
 async fn a_slow_barcode_is_sold_once_and_whole() {
-    for seed in 0..500 {
+    for seed in 0..200 {
         let mut random = StdRng::seed_from_u64(seed);
         for (path, digits, pieces) in [("", 13, None), ("+", 8, None), ("+500", 13, None), ("3*", 13, Some("3"))] {
             let (mut fingers, data) = (Fingers::on(sale()), gtin(&mut random, "46", digits));

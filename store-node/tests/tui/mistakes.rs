@@ -150,6 +150,8 @@ async fn a_pin_typed_at_a_locked_till_is_hidden_and_unlocks_it() {
 #[tokio::test]
 async fn a_code_of_two_items_is_asked_about_unless_the_item_was_picked() {
     let item = |code: &str| TillCommand::Answer(Answer::Item(ItemCode(code.into())));
+    let mut script = Fingers { keyboard: Keyboard::default(), ..Fingers::on(asked(two_items())) };
+    assert_eq!(script.press("22<Enter><Esc><Enter>").await, [], "the code typed again picks nothing");
     let mut fingers = Fingers::on(asked(two_items()));
     assert_eq!(fingers.press("<Enter>22<Enter><Esc>2").await, []);
     assert!(text(&fingers, Language::En).contains("1.195"));

@@ -101,10 +101,7 @@ impl Screen {
             Some(Asking { ask: Ask::Mark { .. }, .. }) => self.send_scanned(TillCommand::Answer(Answer::Mark(data))),
             Some(Asking { ask: Ask::Gift { .. }, .. }) => self.send_scanned(TillCommand::Answer(Answer::Gift(data))),
             Some(Asking { ask: Ask::Approval { .. }, .. }) => self.look_up(data.clone(), Doubt::Badge(data)),
-            asking => {
-                asking.iter_mut().for_each(|asking| asking.at = None);
-                self.refuse("scan_while_asked", Some(data))
-            }
+            _ => self.refuse("scan_while_asked", Some(data)),
         }
     }
 

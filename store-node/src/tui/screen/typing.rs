@@ -126,9 +126,10 @@ impl Screen {
             return self.take_code(view, code);
         }
         // One digit chooses among the items of a code; two are that code typed again.
-        let keys_max = if self.stage(view) == Stage::Asking { 1 } else { CODE_DIGITS_MIN - 1 };
-        let stray = self.has_stray_keys(view) || run.on_page().len() > keys_max;
+        let retyped = self.stage(view) == Stage::Asking && !self.asks_yes_or_no() && run.on_page().len() > 1;
+        let stray = self.has_stray_keys(view) || run.on_page().len() >= CODE_DIGITS_MIN;
         match (focus, run.doubtful()) {
+            (Focus::Keys, _) if retyped => self.refuse_run(view, "not_an_answer"),
             _ if self.scripted => self.press_and_note(view, key),
             (Focus::Number, _) if run.is_code() || field.is_code() => self.refuse_run(view, "code_not_number"),
             (Focus::Number, Some(digits)) => self.look_up(digits.clone(), Doubt::Digits { digits, key }),
@@ -211,6 +212,9 @@ impl Screen {
     /// Clears the whole field, since nobody can tell where an amount ended and the barcode began. `3*` stays.
     fn wipe_run(&mut self, view: &TillView) -> Typing {
         self.help = None;
+        if let Some(asking) = &mut self.asking {
+            asking.at = None;
+        }
         match self.focus(view) {
             (Focus::Line, Some(line)) => {
                 let typed = line.take();
