@@ -78,7 +78,7 @@ fn a_malformed_script_runs_nothing() {
         r#"{"do":"scna","data":"4600000000015"}"#,
         &expect![[r#"
             exit 2
-            day.jsonl:2: unknown variant `scna`, expected one of `item`, `account`, `barcode_rule`, `operator`, `settings`, `sign_on`, `sign_off`, `lock`, `open_shift`, `scan`, `keys`, `answer`, `approve`, `decline`, `weigh`, `repeat`, `price_check`, `discount`, `price`, `card`, `burn`, `change_to_points`, `give_back`, `park`, `recall`, `find`, `return_mode`, `resume`, `take_out`, `settle_conflict`, `reprint`, `open_drawer`, `train`, `sell`, `quantity`, `void`, `pay`, `receipt`, `return`, `cancel`, `cash_in`, `cash_out`, `x_report`, `count`, `close_shift`, `link`, `crash`, `device`, `settle`, `report`
+            day.jsonl:2: unknown variant `scna`, expected one of `item`, `account`, `barcode_rule`, `operator`, `settings`, `sign_on`, `sign_off`, `lock`, `open_shift`, `scan`, `keys`, `answer`, `approve`, `decline`, `weigh`, `repeat`, `price_check`, `discount`, `price`, `card`, `burn`, `change_to_points`, `give_back`, `park`, `recall`, `find`, `return_mode`, `resume`, `take_out`, `settle_conflict`, `reprint`, `open_drawer`, `train`, `sell`, `quantity`, `void`, `pay`, `receipt`, `return`, `plan_return`, `exchange`, `buy_back`, `cancel_exchange`, `correct_tender`, `remove_discount`, `undo_tender`, `cancel`, `cash_in`, `cash_out`, `x_report`, `count`, `close_shift`, `link`, `crash`, `device`, `settle`, `report`
         "#]],
     );
     replay(
@@ -136,19 +136,20 @@ fn a_catalogue_with_bad_rows_names_each_and_changes_nothing() {
     import(
         "items.csv",
         &expect![[r#"
-        exit 1
-        items.csv:3 price: "4x.50" is not an amount of money: digits with at most two decimals are expected
-        items.csv:4 barcodes: 4600000000023 has a wrong check digit: 2 is expected
-        items.csv:5 code: it is empty
-        hq-node: items.csv was not imported: 3 rows cannot be used, nothing was changed
-    "#]],
+            exit 1
+            items.csv:3 price: "4x.50" is not an amount of money: digits with at most two decimals are expected
+            items.csv:4 barcodes: 4600000000023 has a wrong check digit: 2 is expected
+            items.csv:5 code: it is empty
+            hq-node: items.csv was not imported: 3 rows cannot be used, nothing was changed
+        "#]],
     );
     import(
         "head.csv",
         &expect![[r#"
-        exit 1
-        hq-node: head.csv:1 name: this column is missing from the first line
-    "#]],
+            exit 1
+            head.csv:2 code: MILK is not in the catalogue, and a new item needs a name
+            hq-node: head.csv was not imported: 1 rows cannot be used, nothing was changed
+        "#]],
     );
     import(
         "nowhere.csv",
@@ -278,9 +279,9 @@ fn a_report_that_does_not_exist() {
         "hq-node",
         &["report", "profit", "--data", "hq"],
         &expect![[r#"
-        exit 1
-        hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, audit, reconcile
-    "#]],
+            exit 1
+            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile
+        "#]],
     );
     check(
         folder.path(),

@@ -1,11 +1,16 @@
 //! Paged queries on the head office's catalogue.
 
+use domain::barcode;
 use domain::ids::StoreId;
-use messages::codec::from_body;
+use domain::item::search_form;
+use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
 use migrations::entity::dataset_row::{Column, Entity, Model};
-use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, Condition, DatabaseConnection, DbBackend, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
+};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -17,6 +22,8 @@ pub const PAGE_ROWS_MAX: usize = 200;
 pub const SEARCHED_ROWS_MAX: u64 = 20_000;
 /// Rows read at once while searching.
 const SEARCH_STEP_ROWS: u64 = 2_000;
+/// A search text with fewer digits is not looked up as a barcode, which reads the whole catalogue.
+const BARCODE_DIGITS_MIN: usize = 5;
 
 /// A page of items in the order of their codes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,7 +36,7 @@ pub struct ItemPage {
 }
 
 /// Items after the code `after` whose code starts with `code_prefix` and whose name contains `name_part`, ignoring the
-/// case of the name.
+/// case and spacing of the name. If `name_part` is a barcode, the items that have it are found instead.
 pub async fn items(
     db: &DatabaseConnection,
     code_prefix: &str,
@@ -38,7 +45,15 @@ pub async fn items(
     limit: usize,
 ) -> Result<ItemPage, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
-    let wanted = name_part.trim().to_lowercase();
+    let wanted = search_form(name_part);
+    let typed = name_part.split_whitespace().collect::<String>();
+    if after.is_none() && typed.bytes().filter(u8::is_ascii_digit).count() >= BARCODE_DIGITS_MIN {
+        let mut items = with_barcode(db, &typed).await?;
+        items.retain(|item| item.code.0.starts_with(code_prefix));
+        if !items.is_empty() {
+            return Ok(ItemPage { items, ..ItemPage::default() });
+        }
+    }
     let mut page = ItemPage::default();
     let mut last = after.map(str::to_owned);
     let mut searched = 0;
@@ -49,7 +64,7 @@ pub async fn items(
         searched += rows.len() as u64;
         for row in rows {
             let item: Item = body(&row)?;
-            if wanted.is_empty() || item.name.to_lowercase().contains(&wanted) {
+            if wanted.is_empty() || search_form(&item.name).contains(&wanted) {
                 if page.items.len() == limit {
                     page.next_after = last;
                     return Ok(page);
@@ -66,6 +81,54 @@ pub async fn items(
             page.cut_short = true;
             return Ok(page);
         }
+    }
+}
+
+/// Up to a page of the items that have this barcode in any of its forms. The database scans the stored bytes.
+pub async fn with_barcode(db: &DatabaseConnection, wanted: &str) -> Result<Vec<Item>, DbErr> {
+    let spellings = barcode::spellings(wanted);
+    let contains = match db.get_database_backend() {
+        DbBackend::Postgres => "position($1 in body) > 0",
+        _ => "instr(body, ?) > 0",
+    };
+    let mut any = Condition::any();
+    if let [only] = spellings.as_slice() {
+        // With its length before it, a short code does not match inside longer ones.
+        any = any.add(Expr::cust_with_values(contains, [to_body(only)]));
+    } else {
+        for form in spellings.iter().filter(|form| !spellings.iter().any(|rest| form.strip_prefix('0') == Some(rest))) {
+            any = any.add(Expr::cust_with_values(contains, [form.as_bytes().to_vec()]));
+        }
+    }
+    let rows = Entity::find().filter(Column::Dataset.eq(ITEMS)).filter(any).limit(SEARCHED_ROWS_MAX).all(db).await?;
+    let mut items = rows.iter().map(body).collect::<Result<Vec<Item>, DbErr>>()?;
+    items.retain(|item| item.barcodes.iter().any(|barcode| spellings.contains(barcode)));
+    items.sort_by(|a, b| a.code.0.cmp(&b.code.0));
+    items.truncate(PAGE_ROWS_MAX);
+    Ok(items)
+}
+
+/// Reads the whole catalogue in the order of its codes, a few thousand items at a time.
+#[derive(Default)]
+pub(crate) struct Scan {
+    after: Option<String>,
+}
+
+impl Scan {
+    pub(crate) async fn next(&mut self, db: &DatabaseConnection) -> Result<Option<Vec<Item>>, DbErr> {
+        self.next_where(db, |_| true).await
+    }
+
+    /// Decodes only the items whose code is `wanted`.
+    pub(crate) async fn next_where(
+        &mut self,
+        db: &DatabaseConnection,
+        wanted: impl Fn(&str) -> bool,
+    ) -> Result<Option<Vec<Item>>, DbErr> {
+        let rows = rows_after(db, ITEMS, "", self.after.as_deref(), SEARCH_STEP_ROWS).await?;
+        let Some(last) = rows.last() else { return Ok(None) };
+        self.after = Some(last.key.clone());
+        rows.iter().filter(|row| wanted(&row.key)).map(body).collect::<Result<_, _>>().map(Some)
     }
 }
 

@@ -1,5 +1,6 @@
 //! Commands for items, operators and till settings.
 
+mod export;
 mod import;
 mod operators;
 mod till_settings;
@@ -23,6 +24,9 @@ pub enum CatalogueCommand {
     /// Import a file.
     #[command(subcommand)]
     Import(import::What),
+    /// Write the catalogue to a file.
+    #[command(subcommand)]
+    Export(export::What),
     /// Manage who may sign on at the tills.
     #[command(subcommand)]
     Operator(operators::What),
@@ -35,6 +39,7 @@ impl Run for CatalogueCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         match self {
             CatalogueCommand::Import(command) => import::run(command).await,
+            CatalogueCommand::Export(command) => export::run(command).await,
             CatalogueCommand::Operator(command) => operators::run(command).await,
             CatalogueCommand::TillSettings(command) => till_settings::run(command).await,
         }?;

@@ -53,7 +53,8 @@ mod tests {
         let item = Item::new(ItemCode("A".to_owned()), "A".to_owned(), Money::from_minor(price), VatRate::None);
         let now = DateTime::<FixedOffset>::default() + TimeDelta::days(day);
         let body = PutItem { item, now }.body(old);
-        let past = from_body::<Item>(&body).unwrap().past_prices.iter().map(|past| past.price.minor()).collect();
+        let past =
+            from_body::<Item>(&body).unwrap().past_prices.iter().map(|past| past.price.rounded().minor()).collect();
         (body, past)
     }
 
@@ -82,7 +83,7 @@ mod tests {
     fn past_prices_from_outside_are_not_read() {
         let mut item = Item::new(ItemCode("A".to_owned()), "A".to_owned(), Money::from_minor(1), VatRate::None);
         let now = DateTime::<FixedOffset>::default();
-        item.past_prices.push(PastPrice { price: Money::ZERO, until: now });
+        item.past_prices.push(PastPrice { price: Money::ZERO.into(), until: now });
         let body = PutItem { item: item.clone(), now }.body(None);
         assert!(from_body::<Item>(&body).unwrap().past_prices.is_empty());
         assert_eq!(PutItem { item, now }.body(Some(&body)), body);

@@ -10,11 +10,13 @@
 //! - DS-3 A file with a bad row changes nothing, unless the caller asked to skip bad rows.
 //! - DS-4 The link is notified after the commit, never before.
 //! - DS-5 Earlier prices of an item are taken from what was published, never from the sender.
+//! - DS-6 Applying a preview or undoing an import never overwrites a field that was edited in between.
 //!
 //! Must never: store a PIN or card code in clear, or hold the database's writer beyond one bounded transaction.
 
 pub mod browse;
 pub mod commands;
+pub mod export;
 pub mod import;
 pub mod invalid;
 mod items;

@@ -4,9 +4,11 @@ pub mod api;
 pub mod catalogue;
 mod changes;
 mod edit;
+mod exports;
 pub mod imports;
 pub mod items;
 pub mod people;
+mod staff;
 pub mod till_settings;
 
 use std::path::PathBuf;
@@ -38,7 +40,7 @@ pub struct Catalogue {
     pub stores: Arc<dyn Fn() -> Vec<String> + Send + Sync>,
 }
 
-static TEXTS: LazyLock<Texts> = web::locales!("catalogue.ftl", "till-settings.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("catalogue.ftl", "edit.ftl", "import.ftl", "till-settings.ftl");
 
 impl Ground for Catalogue {
     fn texts() -> &'static Texts {
@@ -57,43 +59,44 @@ const MENU: [MenuItem; 3] = [
 ];
 
 fn routes() -> Vec<Guarded> {
-    vec![
-        get(catalogue::PATH, Some(ViewCatalogue), |route| route.to(catalogue::page)),
-        get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(catalogue::item)),
+    let own = vec![
+        get("/catalogue/export", Some(ViewCatalogue), |route| route.to(exports::page)).for_stores(),
+        get(catalogue::PATH, Some(ViewCatalogue), |route| route.to(catalogue::page)).for_stores(),
+        get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(catalogue::item)).for_stores(),
         get(items::PATH, Some(ChangeCatalogue), |route| route.to(items::page)),
         post(items::PATH, Some(ChangeCatalogue), |route| route.to(items::save)),
-        get(imports::PATH, Some(ChangeCatalogue), |route| route.to(imports::page)),
-        post(imports::PATH, Some(ChangeCatalogue), |route| route.to(imports::upload)),
-        get(imports::LIVE, Some(ChangeCatalogue), |route| route.to(imports::live)),
-        get(people::PATH, Some(ChangePeople), |route| route.to(people::page)),
-        get(people::PERSON, Some(ChangePeople), |route| route.to(people::person)),
-        post(people::PERSON, Some(ChangePeople), |route| route.to(people::change)),
-        get(till_settings::PATH, Some(ViewCatalogue), |route| route.to(till_settings::index)),
-        get("/tills/settings/{section}", Some(ViewCatalogue), |route| route.to(till_settings::page)),
+        get(people::PATH, Some(ChangePeople), |route| route.to(people::page)).for_stores(),
+        get(people::PERSON, Some(ChangePeople), |route| route.to(people::person)).for_stores(),
+        post(people::PERSON, Some(ChangePeople), |route| route.to(people::change)).for_stores(),
+        get(till_settings::PATH, Some(ViewCatalogue), |route| route.to(till_settings::index)).for_stores(),
+        get("/tills/settings/{section}", Some(ViewCatalogue), |route| route.to(till_settings::page)).for_stores(),
         post("/tills/settings/{section}", Some(ChangeCatalogue), |route| route.to(till_settings::save)),
-        get("/api/v1/items", Some(ViewCatalogue), |route| route.to(api::items)),
+        get("/api/v1/items", Some(ViewCatalogue), |route| route.to(api::items)).for_stores(),
         post("/api/v1/items", Some(ChangeCatalogue), |route| route.to(api::put_items)),
-        post("/api/v1/items/import", Some(ChangeCatalogue), |route| route.to(api::import)),
-        get("/api/v1/items/{code:.+}", Some(ViewCatalogue), |route| route.to(api::item)),
+        get("/api/v1/items/{code:.+}", Some(ViewCatalogue), |route| route.to(api::item)).for_stores(),
         put("/api/v1/items/{code:.+}", Some(ChangeCatalogue), |route| route.to(api::put_item)),
         delete("/api/v1/items/{code:.+}", Some(ChangeCatalogue), |route| route.to(api::remove_item)),
         put("/api/v1/barcode-rules", Some(ChangeCatalogue), |route| route.to(api::put_barcode_rules)),
-        get("/api/v1/operators", Some(ChangePeople), |route| route.to(api::operators::list)),
-        get("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::show)),
-        put("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::put)),
-        delete("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::remove)),
-        get("/api/v1/till-settings", Some(ViewCatalogue), |route| route.to(api::till_settings::list)),
-        get("/api/v1/till-settings/{section}", Some(ViewCatalogue), |route| route.to(api::till_settings::show)),
+        get("/api/v1/operators", Some(ChangePeople), |route| route.to(api::operators::list)).for_stores(),
+        get("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::show)).for_stores(),
+        put("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::put)).for_stores(),
+        delete("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::remove)).for_stores(),
+        get("/api/v1/till-settings", Some(ViewCatalogue), |route| route.to(api::till_settings::list)).for_stores(),
+        get("/api/v1/till-settings/{section}", Some(ViewCatalogue), |route| route.to(api::till_settings::show))
+            .for_stores(),
         put("/api/v1/till-settings/{section}", Some(ChangeCatalogue), |route| route.to(api::till_settings::put)),
         delete("/api/v1/till-settings/{section}", Some(ChangeCatalogue), |route| route.to(api::till_settings::remove)),
-        get("/api/v1/till-settings/{section}/{store}", Some(ViewCatalogue), |route| route.to(api::till_settings::show)),
+        get("/api/v1/till-settings/{section}/{store}", Some(ViewCatalogue), |route| route.to(api::till_settings::show))
+            .for_stores(),
         put("/api/v1/till-settings/{section}/{store}", Some(ChangeCatalogue), |route| {
             route.to(api::till_settings::put)
         }),
         delete("/api/v1/till-settings/{section}/{store}", Some(ChangeCatalogue), |route| {
             route.to(api::till_settings::remove)
         }),
-    ]
+    ];
+    let imports = [imports::routes::<web::rights::ChangeCatalogue>(), imports::routes::<web::rights::ChangePeople>()];
+    imports.into_iter().flatten().chain(own).collect()
 }
 
 type Answer = Result<HttpResponse, Refusal>;

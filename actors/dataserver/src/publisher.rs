@@ -4,14 +4,17 @@
 //! manual price change does not wait for a million-row file. A restart keeps what was published and abandons a running
 //! import; importing the file again publishes only the rest.
 
-mod operators;
+mod blocks;
+pub mod edits;
+mod imports;
+pub(crate) mod operators;
 mod settings;
-mod turns;
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
+use domain::mistake;
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::catalogue::{BARCODE_RULES, DATASETS, ITEMS, Item};
@@ -23,13 +26,13 @@ use sea_orm::DbErr;
 use serde::Serialize;
 use tokio::sync::watch;
 
+use crate::invalid::Invalid;
 use crate::items::PutItem;
 use crate::requests::{
     ImportPhase, ImportView, PublishError, Published, PutBarcodeRules, PutItems, ROWS_MAX, RemoveItems,
 };
 use crate::rows::{self, Written};
 use crate::rules;
-use turns::Import;
 
 #[derive(Clone, derive_more::Debug)]
 #[debug("PublisherPorts")]
@@ -47,7 +50,7 @@ pub struct PublisherPorts {
 pub struct CataloguePublisher {
     ports: PublisherPorts,
     datasets: BTreeMap<&'static str, DatasetState>,
-    import: Option<Import>,
+    preview: imports::Waiting,
 }
 
 #[derive(Clone, Copy, Debug, Default, Serialize)]
@@ -65,7 +68,7 @@ pub struct PublisherState {
 
 impl CataloguePublisher {
     pub fn new(ports: PublisherPorts) -> CataloguePublisher {
-        CataloguePublisher { ports, datasets: BTreeMap::new(), import: None }
+        CataloguePublisher { ports, datasets: BTreeMap::new(), preview: imports::Waiting::default() }
     }
 }
 
@@ -78,17 +81,22 @@ impl Actor for CataloguePublisher {
             let rows = rows::count(&self.ports.database.reader, dataset).await.map_err(StartError::new)?;
             self.datasets.insert(dataset, DatasetState { version, rows });
         }
-        if self.ports.imports.borrow().phase.is_running() {
+        let phase = self.ports.imports.borrow().phase;
+        if phase.is_running() || phase == ImportPhase::Previewed {
             self.ports.imports.send_modify(|view| {
                 view.phase = ImportPhase::Failed;
-                view.failure = Some("the publisher was restarted: import the file again".to_owned());
+                view.failure = Some(Invalid::Other(mistake!("", "bad-import-restarted")));
+                view.options = None;
             });
         }
         Ok(())
     }
 
     fn observe(&self) -> PublisherState {
-        PublisherState { datasets: self.datasets.clone(), import: self.ports.imports.borrow().clone() }
+        // Who watches actors may have no right to see prices or cashiers.
+        let (columns, changes, notes) = Default::default();
+        let import = ImportView { columns, changes, notes, ..self.ports.imports.borrow().clone() };
+        PublisherState { datasets: self.datasets.clone(), import }
     }
 }
 
@@ -124,16 +132,20 @@ enum Change {
 }
 
 impl CataloguePublisher {
-    /// The only way a dataset changes: write, commit, update the counters, notify the link.
+    /// Write, commit, update the counters, notify the link.
     async fn publish(&mut self, dataset: &'static str, change: Change) -> Result<Published, PublishError> {
         let written = self.write(dataset, change).await.map_err(not_stored)?;
+        Ok(self.committed(dataset, written))
+    }
+
+    fn committed(&mut self, dataset: &'static str, written: Written) -> Published {
         let state = self.datasets.entry(dataset).or_default();
         state.version = written.published.version;
         state.rows = (state.rows + written.added).saturating_sub(written.removed);
         if written.published.changed > 0 {
             (self.ports.bell)();
         }
-        Ok(written.published)
+        written.published
     }
 
     async fn write(&self, dataset: &'static str, change: Change) -> Result<Written, DbErr> {

@@ -1,12 +1,17 @@
 //! The publisher's requests and answers.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
-use messages::v1::catalogue::{BarcodeRule, Item, Role};
+use domain::validation::Mistake;
+use messages::codec::BodyError;
+use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, Role};
 use serde::Serialize;
+use tokio::sync::oneshot;
 
+pub use crate::import::view::{ImportPhase, ImportView};
 use crate::invalid::Invalid;
 
 /// Limit per request, which is one transaction and one delta that a till applies atomically.
@@ -56,6 +61,8 @@ pub struct NewOperator {
     /// The card's code. `None` keeps the current card; an empty string removes it.
     #[debug(skip)]
     pub card: Option<String>,
+    /// Where the operator may sign on; empty: in every store. `None` keeps the current stores.
+    pub stores: Option<Vec<StoreId>>,
 }
 
 /// Put operators, all or none. No two of them may have the same card.
@@ -117,18 +124,79 @@ pub struct RemoveTillSettings {
     pub key: SettingsKey,
 }
 
-/// Start importing a file of items. The whole file is validated before the first row is published.
+/// Take a step of an import. One import runs at a time, and a new one replaces a preview that waits.
 ///
-/// Sender: console, REST, command. Answer: at once; progress is published as [`ImportView`].
-/// Repeat: yes, but it is refused while another import runs.
+/// Sender: console, REST, command. Answer: at once, a channel for the outcome; progress is published as [`ImportView`].
+/// Repeat: yes, but it is refused while another step runs.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<(), PublishError>")]
-pub struct ImportItems {
-    pub file: PathBuf,
-    /// The file name to show in messages.
-    pub name: String,
-    /// Publish the good rows and leave the bad ones out.
+#[rtype(result = "Result<oneshot::Receiver<ImportView>, PublishError>")]
+pub struct Import {
+    pub subject: Subject,
+    /// The preview or import that the sender has seen; the step is refused if there is a newer one. `None`: the latest.
+    pub id: Option<String>,
+    pub step: Step,
+}
+
+impl Import {
+    /// How long to wait for the answer: opening a large workbook takes seconds.
+    pub const DEADLINE: Duration = Duration::from_secs(60);
+}
+
+/// What a file lists.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, clap::ValueEnum)]
+#[serde(rename_all = "snake_case")]
+pub enum Subject {
+    #[default]
+    Items,
+    #[value(alias = "operators")]
+    Cashiers,
+}
+
+impl Subject {
+    pub(crate) fn dataset(self) -> &'static str {
+        match self {
+            Subject::Items => ITEMS,
+            Subject::Cashiers => OPERATORS,
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+pub enum Step {
+    /// Check the whole file, then publish it unless a preview is asked for. `name` is the file's name in messages;
+    /// temporary files go into the folder `scratch`.
+    Begin { file: PathBuf, name: String, scratch: PathBuf, options: ImportOptions },
+    /// Check the previewed file again with other options.
+    Recheck(ImportOptions),
+    /// Publish the previewed changes.
+    Apply,
+    /// Drop the preview.
+    Discard,
+    /// Take back the last import that changed something.
+    Undo,
+}
+
+/// How a file is read: the flags of the command and the query parameters of the REST API.
+#[derive(Clone, Debug, Default, PartialEq, Eq, clap::Args)]
+pub struct ImportOptions {
+    /// Show what would change, and change nothing.
+    #[arg(long, alias = "dry-run")]
+    pub preview: bool,
+    /// Import the good rows and skip the bad ones.
+    #[arg(long)]
     pub skip_bad: bool,
+    /// Read a column as this field; "COLUMN=" ignores it. May be repeated, and is remembered for later files.
+    #[arg(long, value_name = "COLUMN=FIELD")]
+    pub map: Vec<String>,
+    /// The VAT rate of new items that have none in the file.
+    #[arg(long, value_name = "RATE")]
+    pub vat: Option<String>,
+    /// The encoding of a text file, such as windows-1251, if the detected one is wrong.
+    #[arg(long)]
+    pub encoding: Option<String>,
+    /// The name of the worksheet to read.
+    #[arg(long)]
+    pub sheet: Option<String>,
 }
 
 /// What a request changed.
@@ -157,41 +225,26 @@ pub enum PublishError {
     NotStored(String),
 }
 
-/// The progress of an import.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct ImportView {
-    pub name: String,
-    pub phase: ImportPhase,
-    /// Rows read in this phase.
-    pub rows: u64,
-    pub bytes_done: u64,
-    pub bytes_total: u64,
-    pub changed: u64,
-    pub unchanged: u64,
-    pub bad_rows: u64,
-    /// The first of the bad rows, as `file:line column: why`.
-    pub bad: Vec<Invalid>,
-    pub failure: Option<String>,
+impl From<sea_orm::DbErr> for PublishError {
+    fn from(error: sea_orm::DbErr) -> PublishError {
+        PublishError::NotStored(error.to_string())
+    }
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ImportPhase {
-    /// No import has run since the node started.
-    #[default]
-    None,
-    Checking,
-    Applying,
-    /// Published.
-    Done,
-    /// Bad rows; nothing was published.
-    Refused,
-    /// The file or the database failed; what was published before stays.
-    Failed,
+impl From<BodyError> for PublishError {
+    fn from(error: BodyError) -> PublishError {
+        PublishError::NotStored(error.to_string())
+    }
 }
 
-impl ImportPhase {
-    pub fn is_running(self) -> bool {
-        matches!(self, ImportPhase::Checking | ImportPhase::Applying)
+impl From<std::io::Error> for PublishError {
+    fn from(error: std::io::Error) -> PublishError {
+        PublishError::Refused(format!("a file cannot be written or read: {error}"))
+    }
+}
+
+impl From<Mistake> for PublishError {
+    fn from(mistake: Mistake) -> PublishError {
+        Invalid::Other(mistake).into()
     }
 }

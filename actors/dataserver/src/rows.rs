@@ -82,7 +82,7 @@ pub(crate) async fn remove(
 }
 
 /// Lock the dataset for this transaction, so that a publisher in another process cannot change the compared rows.
-async fn hold(transaction: &DatabaseTransaction, dataset: &str) -> Result<(), DbErr> {
+pub(crate) async fn hold(transaction: &DatabaseTransaction, dataset: &str) -> Result<(), DbErr> {
     dataset_head::Entity::find_by_id(dataset.to_owned()).lock_exclusive().one(transaction).await?;
     Ok(())
 }
@@ -100,9 +100,12 @@ pub(crate) async fn live<'a, C: ConnectionTrait>(
             .filter(Column::Dataset.eq(dataset))
             .filter(Column::Key.is_in(asked.iter().copied()))
             .filter(Column::Deleted.eq(false))
+            .select_only()
+            .columns([Column::Key, Column::Body])
+            .into_tuple::<(String, Vec<u8>)>()
             .all(db)
             .await?;
-        bodies.extend(rows.into_iter().map(|row| (row.key, row.body)));
+        bodies.extend(rows);
     }
     Ok(bodies)
 }

@@ -2,6 +2,7 @@
 
 use domain::item::{self};
 use domain::mistake;
+use domain::money::Price;
 use domain::validation::is_plain;
 use messages::v1::catalogue::{BarcodeRule, Item};
 
@@ -16,6 +17,12 @@ const CARD_CHARS_MAX: usize = 200;
 
 pub(crate) fn refuse_item(item: &Item) -> Result<(), Invalid> {
     item::check(item).map_err(|mistake| Invalid::Item(item.code.clone(), mistake))
+}
+
+/// Whether a price at least doubles or halves, which is more often a slip than a decision.
+pub(crate) fn price_jumps(old: Price, new: Price) -> bool {
+    let (low, high) = (old.min(new).thousandths(), old.max(new).thousandths());
+    !old.is_zero() && high >= low.saturating_mul(2)
 }
 
 pub(crate) fn refuse_rule(rule: &BarcodeRule) -> Result<(), PublishError> {

@@ -1,53 +1,103 @@
-//! `hq-node import items`: imports a file of items into the catalogue of a head office that is not running.
+//! `hq-node import`: imports a file into a head office that is not running, or undoes the last import.
 //!
 //! It goes through the same publisher as the page and the API, so the same rules apply.
 
 use std::path::PathBuf;
 
 use anyhow::{Context, bail};
-use clap::Subcommand;
+use clap::{Args, Subcommand};
+use domain::word::word_of;
 use program::office::Office;
 
 use super::publish;
-use crate::requests::{ImportItems, ImportPhase};
+use crate::import::view::FieldChange;
+use crate::invalid::english;
+use crate::requests::{Import, ImportOptions, ImportPhase, ImportView, Step, Subject};
 
 #[derive(Debug, Subcommand)]
 pub enum What {
-    /// Items from a CSV file: code, name, price, vat and more columns.
-    Items {
-        file: PathBuf,
-        /// Import the good rows and skip the bad ones.
-        #[arg(long)]
-        skip_bad: bool,
+    /// Items or prices from a CSV or Excel file. A missing column leaves its field alone.
+    Items(Source),
+    /// Cashiers from a CSV or Excel file: number, name, role, pin, card, stores.
+    #[command(alias = "operators")]
+    Cashiers(Source),
+    /// Undo the last import. Later edits are kept.
+    Undo {
+        #[arg(value_enum, default_value_t)]
+        subject: Subject,
         #[command(flatten)]
         at: Office,
     },
 }
 
-pub(super) async fn run(What::Items { file, skip_bad, at }: What) -> anyhow::Result<()> {
-    let name = file.file_name().map_or_else(|| file.display().to_string(), |name| name.to_string_lossy().into_owned());
-    let import = ImportItems { file, name, skip_bad };
-    let view = publish(&at, async |change, mut imports| {
-        change.import_items.ask(import).await??;
-        let ended = imports.wait_for(|view| view.phase != ImportPhase::None && !view.phase.is_running()).await;
-        Ok(ended.context("the import was interrupted")?.clone())
+#[derive(Debug, Args)]
+pub struct Source {
+    file: PathBuf,
+    #[command(flatten)]
+    options: ImportOptions,
+    #[command(flatten)]
+    at: Office,
+}
+
+pub(super) async fn run(what: What) -> anyhow::Result<()> {
+    let (subject, at, source) = match what {
+        What::Items(Source { file, options, at }) => (Subject::Items, at, Some((file, options))),
+        What::Cashiers(Source { file, options, at }) => (Subject::Cashiers, at, Some((file, options))),
+        What::Undo { subject, at } => (subject, at, None),
+    };
+    let view = publish(&at, async |change, _| {
+        // With PostgreSQL there may be no data folder on this machine.
+        let scratch = Some(at.folder()?).filter(|folder| folder.is_dir()).unwrap_or_else(std::env::temp_dir);
+        let step = source.map_or(Step::Undo, |(file, options)| {
+            let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy().into_owned();
+            Step::Begin { file, name, scratch, options }
+        });
+        let outcome = change.import.ask_within(Import::DEADLINE, Import { subject, id: None, step }).await??;
+        outcome.await.context("the import was interrupted")
     })
     .await?;
+    report(&view)
+}
+
+/// The outcome goes to standard output; how the file was read, warnings and bad rows go to standard error.
+fn report(view: &ImportView) -> anyhow::Result<()> {
+    let ImportView { name, new, updated, changed, unchanged, bad_rows, .. } = view;
+    let (words, things) = (english(), word_of(&view.subject));
+    // A nightly job with a plain file has nothing on standard error.
+    let is_plain = view.source.contains("UTF-8") && view.columns.iter().all(|at| at.field == Some(at.name.as_str()));
+    for (label, value) in view.facts(&words).into_iter().filter(|_| !is_plain) {
+        eprintln!("{label}: {value}");
+    }
+    for note in &view.notes {
+        let more = if note.count > note.examples.len() as u64 { "; …" } else { "" };
+        eprintln!("{}: {}{more}", note.said(&words), note.examples.join("; "));
+    }
     for row in &view.bad {
         eprintln!("{row}");
     }
-    if view.bad_rows > view.bad.len() as u64 {
-        eprintln!("and {} more bad rows", view.bad_rows - view.bad.len() as u64);
+    if *bad_rows > view.bad.len() as u64 {
+        eprintln!("and {} more bad rows", bad_rows - view.bad.len() as u64);
     }
-    match view.phase {
-        ImportPhase::Done => {
-            println!("{}: {} items changed, {} unchanged", view.name, view.changed, view.unchanged);
-            Ok(())
+    match (view.phase, &view.failure) {
+        (ImportPhase::Done, _) => println!("{name}: {changed} {things} changed, {unchanged} unchanged"),
+        (ImportPhase::Undone, _) => println!("{name} was undone: {changed} {things} restored or removed"),
+        (ImportPhase::Previewed, _) => {
+            for row in &view.changes {
+                let fields = row.fields.iter().map(|FieldChange { field, old, new }| match (&**old, &**new) {
+                    ("", _) => format!("{field} {new}"),
+                    (_, "") => format!("{field} {old} → (cleared)"),
+                    _ => format!("{field} {old} → {new}"),
+                });
+                let kind = if row.is_new { "new" } else { "changed" };
+                println!("{kind} {} {}: {}", row.code, row.name, fields.collect::<Vec<_>>().join("; "));
+            }
+            println!(
+                "{name}: {new} new, {updated} changed, {unchanged} unchanged; this is a preview, nothing was saved"
+            );
         }
-        _ => bail!(
-            "{} was not imported: {}",
-            view.name,
-            view.failure.unwrap_or_else(|| format!("{} rows cannot be used, nothing was changed", view.bad_rows))
-        ),
+        (_, Some(failure)) if *changed > 0 => bail!("{name}: stopped after {changed} {things}: {failure}"),
+        (_, Some(failure)) => bail!("{name}: nothing was changed: {failure}"),
+        (_, None) => bail!("{name} was not imported: {bad_rows} rows cannot be used, nothing was changed"),
     }
+    Ok(())
 }

@@ -3,28 +3,50 @@
 pub mod operators;
 pub mod till_settings;
 
-use std::time::Duration;
-
 use actix_web::HttpResponse;
-use actix_web::web::{Json, Path, Payload, Query};
+use actix_web::web::{Json, Path, Query};
 use domain::ids::ItemCode;
+use domain::item::FIELDS;
 use messages::v1::catalogue::{BarcodeRule, Item};
 use runtime::reference::SendError;
 use sea_orm::DbErr;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
-use super::catalogue::Asked;
 use super::changes::answered;
-use super::{Answer, Catalogue, imports};
+use super::{Answer, Catalogue, exports};
 use crate::browse;
 use crate::invalid::english;
-use crate::requests::{ImportPhase, PublishError, Published, PutBarcodeRules, PutItems, RemoveItems};
+use crate::requests::{PublishError, Published, PutBarcodeRules, PutItems, RemoveItems};
 
-/// How long a request waits for its import. After that the import continues in the background.
-const IMPORT_WAITS: Duration = Duration::from_secs(60);
+/// Query parameters of a paged list.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Asked {
+    after: String,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Search {
+    code: String,
+    name: String,
+    barcode: String,
+    after: String,
+    /// "csv" or "xlsx" exports the whole catalogue.
+    format: String,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NoParameters {}
+
+/// Refuses any query parameter by name, so that a hopeful `?preview=true` changes nothing.
+pub(super) type NoQuery = Query<NoParameters>;
 
 /// The publisher's result or error as JSON.
 fn published(answer: Result<Result<Published, PublishError>, SendError>) -> Answer {
@@ -35,21 +57,38 @@ fn failed(error: DbErr) -> Refusal {
     super::failed(error).as_json()
 }
 
-pub async fn items(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> Answer {
+pub async fn items(page: Page<ViewCatalogue, Catalogue>, asked: Query<Search>) -> Answer {
+    let is_filtered = [&asked.code, &asked.name, &asked.after].iter().any(|text| !text.is_empty());
+    let is_export = !["", "json"].contains(&asked.format.as_str());
+    if [is_filtered, is_export, !asked.barcode.is_empty()].into_iter().filter(|is_so| *is_so).count() > 1 {
+        return Err(Refusal::bad_request("`format` and `barcode` cannot be combined with other parameters.").as_json());
+    }
+    if is_export {
+        return exports::download(&page, &english(), &asked.format).await.map_err(Refusal::as_json);
+    }
+    if !asked.barcode.is_empty() {
+        let items = browse::with_barcode(&page.reader, asked.barcode.trim()).await.map_err(failed)?;
+        return Ok(HttpResponse::Ok().json(json!({ "items": items, "next_after": null })));
+    }
     let after = Some(asked.after.as_str()).filter(|after| !after.is_empty());
     let found = browse::items(&page.reader, &asked.code, &asked.name, after, browse::PAGE_ROWS_MAX).await;
     let found = found.map_err(failed)?;
     Ok(HttpResponse::Ok().json(json!({ "items": found.items, "next_after": found.next_after })))
 }
 
-pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>) -> Answer {
+pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>, _: NoQuery) -> Answer {
     let found = browse::item(&page.reader, &code).await.map_err(failed)?;
     let item = found.ok_or_else(|| Refusal::not_found(english().say("item-unknown")).as_json())?;
     Ok(HttpResponse::Ok().json(item))
 }
 
 /// The body may omit the code, since it is in the URL.
-pub async fn put_item(page: Page<ChangeCatalogue, Catalogue>, code: Path<String>, body: Json<Value>) -> Answer {
+pub async fn put_item(
+    page: Page<ChangeCatalogue, Catalogue>,
+    code: Path<String>,
+    _: NoQuery,
+    body: Json<Value>,
+) -> Answer {
     let refuse = |text: String| Refusal::bad_request(text).as_json();
     let mut body = body.into_inner();
     let Some(fields) = body.as_object_mut() else { return Err(refuse("An item is a JSON object.".to_owned())) };
@@ -58,37 +97,36 @@ pub async fn put_item(page: Page<ChangeCatalogue, Catalogue>, code: Path<String>
         return Err(refuse("The code in the body is not the code in the address.".to_owned()));
     }
     fields.insert("code".to_owned(), code.into());
-    let item: Item =
-        serde_json::from_value(body).map_err(|error| refuse(format!("The item cannot be used: {error}.")))?;
+    let item = read_item(body)?;
     published(page.change.put_items.ask(PutItems { items: vec![item] }).await)
 }
 
-pub async fn put_items(page: Page<ChangeCatalogue, Catalogue>, body: Json<Vec<Item>>) -> Answer {
-    published(page.change.put_items.ask(PutItems { items: body.into_inner() }).await)
+pub async fn put_items(page: Page<ChangeCatalogue, Catalogue>, _: NoQuery, body: Json<Vec<Value>>) -> Answer {
+    let items = body.into_inner().into_iter().map(read_item).collect::<Result<_, _>>()?;
+    published(page.change.put_items.ask(PutItems { items }).await)
 }
 
-pub async fn remove_item(page: Page<ChangeCatalogue, Catalogue>, code: Path<String>) -> Answer {
+pub async fn remove_item(page: Page<ChangeCatalogue, Catalogue>, code: Path<String>, _: NoQuery) -> Answer {
     published(page.change.remove_items.ask(RemoveItems { codes: vec![ItemCode(code.into_inner())] }).await)
 }
 
-/// A CSV body; answers when the import has ended, or 202 when it takes longer.
-pub async fn import(page: Page<ChangeCatalogue, Catalogue>, asked: Query<imports::Asked>, body: Payload) -> Answer {
-    imports::begin(&page, &english(), &asked, body).await.map_err(Refusal::as_json)?;
-    let view = imports::ended(&page, IMPORT_WAITS).await;
-    Ok(match view.phase {
-        ImportPhase::Done => HttpResponse::Ok().json(view),
-        ImportPhase::Refused | ImportPhase::Failed => {
-            let text = view.failure.clone().unwrap_or_else(|| {
-                format!("{} of {} rows cannot be used; nothing was changed.", view.bad_rows, view.rows)
-            });
-            let refusal = Refusal::against_rules(text);
-            HttpResponse::build(refusal.status())
-                .json(json!({ "code": refusal.code(), "text": refusal.text(), "import": view }))
-        }
-        ImportPhase::None | ImportPhase::Checking | ImportPhase::Applying => HttpResponse::Accepted().json(view),
-    })
+pub async fn put_barcode_rules(page: Page<ChangeCatalogue, Catalogue>, _: NoQuery, body: Json<Vec<Value>>) -> Answer {
+    let fields = ["prefix", "length", "item", "value", "decimals", "kind"];
+    let rules = body.into_inner().into_iter().map(|rule| strictly::<BarcodeRule>("rule", rule, &fields));
+    published(page.change.put_barcode_rules.ask(PutBarcodeRules { rules: rules.collect::<Result<_, _>>()? }).await)
 }
 
-pub async fn put_barcode_rules(page: Page<ChangeCatalogue, Catalogue>, body: Json<Vec<BarcodeRule>>) -> Answer {
-    published(page.change.put_barcode_rules.ask(PutBarcodeRules { rules: body.into_inner() }).await)
+fn read_item(body: Value) -> Result<Item, Refusal> {
+    let fields: Vec<&str> = FIELDS.iter().map(|field| field.name).chain(["past_prices"]).collect();
+    strictly("item", body, &fields)
+}
+
+/// Refuse unknown fields by name. The types themselves must take them, so that a till reads a newer head office's rows.
+fn strictly<T: DeserializeOwned>(what: &str, body: Value, fields: &[&str]) -> Result<T, Refusal> {
+    let refuse = |why: String| Refusal::bad_request(format!("The {what} cannot be used: {why}.")).as_json();
+    let mut given = body.as_object().into_iter().flat_map(|object| object.keys());
+    if let Some(unknown) = given.find(|name| !fields.contains(&name.as_str())) {
+        return Err(refuse(format!("unknown field `{unknown:.80}`, expected one of {}", fields.join(", "))));
+    }
+    serde_json::from_value(body).map_err(|error| refuse(error.to_string()))
 }

@@ -1,67 +1,143 @@
-//! The import page: file upload and live progress.
+//! The import pages of items and of cashiers: upload, preview, apply and undo.
 
-use std::path::PathBuf;
+mod report;
+mod rest;
+
 use std::time::Duration;
 
-use actix_web::HttpResponse;
-use actix_web::web::{Payload, Query};
+use actix_web::http::header::CONTENT_LENGTH;
+use actix_web::web::{Form, Payload, Query};
+use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
-use domain::item::FIELDS;
 use futures_util::StreamExt;
-use serde::Deserialize;
-use tokio::fs::File;
+use sheets::FILE_BYTES_MAX;
+use tempfile::NamedTempFile;
 use tokio::io::AsyncWriteExt;
-use uuid::Uuid;
+use tokio::sync::oneshot;
+use web::forms::{self, Filled};
 use web::live::Fragment;
 use web::page::Page;
 use web::refusal::Refusal;
-use web::rights::ChangeCatalogue;
+use web::rights::{ChangeCatalogue, ChangePeople, Needed};
+use web::routes::{Guarded, get, post};
+use web::sheet::seen_at;
 use web::texts::Words;
 
 use super::changes::answered;
-use super::{Answer, Catalogue, catalogue};
-use crate::requests::{ImportItems, ImportPhase, ImportView};
+use super::{Answer, Catalogue, catalogue, failed, people};
+use crate::import::history::BlockId;
+use crate::import::layout;
+use crate::requests::{Import, ImportOptions, ImportView, Step, Subject};
 
 pub const PATH: &str = "/catalogue/import";
-pub const LIVE: &str = "/live/import";
-/// Largest file, in bytes: a million items of about 200 bytes.
-const FILE_BYTES_MAX: u64 = 256 * 1024 * 1024;
+pub const PEOPLE: &str = "/tills/import";
 /// File names are cut to this length in messages.
 const NAME_CHARS_MAX: usize = 80;
-const DEFAULT_NAME: &str = "items.csv";
+/// An upload that sends nothing for this long is given up.
+const SILENCE_MAX: Duration = Duration::from_secs(60);
+/// A step that ends within this time is shown as ended; a longer one is followed live.
+const PAGE_WAITS: Duration = Duration::from_secs(2);
 
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub struct Asked {
-    name: String,
-    skip_bad: bool,
+/// The right that an import needs also chooses what is imported, and at which addresses.
+pub(super) trait Importer: Needed + 'static {
+    const SUBJECT: Subject;
+    const MENU: &str;
+    const PAGE: &str;
+    const STEP: &str;
+    const LIVE: &str;
+    /// Upload, later steps, and state.
+    const API: [&str; 3];
 }
 
-/// An uploaded file, deleted on drop. An import that has it open can still read it.
-struct Upload {
-    path: PathBuf,
+impl Importer for ChangeCatalogue {
+    const SUBJECT: Subject = Subject::Items;
+    const MENU: &str = catalogue::PATH;
+    const PAGE: &str = PATH;
+    const STEP: &str = "/catalogue/import/step";
+    const LIVE: &str = "/live/import";
+    const API: [&str; 3] = ["/api/v1/items/import", "/api/v1/items/import/{step}", "/api/v1/imports/items"];
 }
 
-impl Drop for Upload {
-    fn drop(&mut self) {
-        if let Err(error) = std::fs::remove_file(&self.path) {
-            tracing::warn!(path = %self.path.display(), error = %error, "an imported file was not removed");
+impl Importer for ChangePeople {
+    const SUBJECT: Subject = Subject::Cashiers;
+    const MENU: &str = people::PATH;
+    const PAGE: &str = PEOPLE;
+    const STEP: &str = "/tills/import/step";
+    const LIVE: &str = "/live/import-cashiers";
+    const API: [&str; 3] = ["/api/v1/operators/import", "/api/v1/operators/import/{step}", "/api/v1/imports/operators"];
+}
+
+pub(super) fn routes<R: Importer>() -> Vec<Guarded> {
+    let right = Some(R::RIGHT);
+    vec![
+        get(R::PAGE, right, |route| route.to(page::<R>)),
+        post(R::PAGE, right, |route| route.to(upload::<R>)),
+        post(R::STEP, right, |route| route.to(step::<R>)),
+        get(R::LIVE, right, |route| route.to(live::<R>)),
+        post(R::API[0], right, |route| route.to(rest::upload::<R>)),
+        post(R::API[1], right, |route| route.to(rest::step::<R>)),
+        get(R::API[2], right, |route| route.to(rest::state::<R>)),
+    ]
+}
+
+/// The view, unless it is of another subject, which needs another right.
+fn visible<R: Importer>(view: &ImportView) -> ImportView {
+    if view.subject == R::SUBJECT { view.clone() } else { ImportView { subject: R::SUBJECT, ..ImportView::default() } }
+}
+
+fn options<'a>(words: &Words, pairs: impl Iterator<Item = &'a (String, String)>) -> Result<ImportOptions, Refusal> {
+    let mut options = ImportOptions::default();
+    for (name, value) in pairs {
+        let refused = |key| Refusal::bad_request(words.with(key, [("name", name.as_str().into())]));
+        let flag =
+            || sheets::cell::flag(value).ok().filter(|_| !value.is_empty()).ok_or_else(|| refused("import-not-flag"));
+        let text = Some(value.trim().to_owned()).filter(|text| !text.is_empty());
+        match name.as_str() {
+            "name" => (),
+            "preview" => options.preview = flag()?,
+            "skip_bad" => options.skip_bad = flag()?,
+            "map" => options.map.extend(text),
+            "vat" => options.vat = text,
+            "encoding" => options.encoding = text,
+            "sheet" => options.sheet = text,
+            _ => return Err(refused("import-unknown-parameter")),
         }
     }
+    Ok(options)
 }
 
-async fn store(catalogue: &Catalogue, words: &Words, mut body: Payload) -> Result<Upload, Refusal> {
+async fn ask<R: Importer>(
+    page: &Page<R, Catalogue>,
+    words: &Words,
+    id: Option<String>,
+    step: Step,
+) -> Result<oneshot::Receiver<ImportView>, Refusal> {
+    answered(words, page.change.import.ask_within(Import::DEADLINE, Import { subject: R::SUBJECT, id, step }).await)
+}
+
+/// Save the upload and start importing it. The file loses its name on return; the import has it open by then.
+async fn begin<R: Importer>(
+    page: &Page<R, Catalogue>,
+    words: &Words,
+    (request, query, mut body): (HttpRequest, Query<Filled>, Payload),
+) -> Result<oneshot::Receiver<ImportView>, Refusal> {
+    let options = options(words, query.iter())?;
+    let too_large = || Refusal::too_large(words.with("import-too-large", [("limit", (FILE_BYTES_MAX >> 20).into())]));
+    let announced = request.headers().get(CONTENT_LENGTH).and_then(|bytes| bytes.to_str().ok()?.parse::<u64>().ok());
+    if announced > Some(FILE_BYTES_MAX) {
+        return Err(too_large());
+    }
     let failed = |error: std::io::Error| Refusal::failed(format!("upload not stored: {error}"));
-    let upload = Upload { path: catalogue.data.join(format!("import-{}.csv", Uuid::now_v7())) };
-    let mut file = File::create(&upload.path).await.map_err(failed)?;
-    let mut bytes = 0_u64;
-    while let Some(chunk) = body.next().await {
-        let broken_off = |why: String| Refusal::bad_request(words.with("import-broken-off", [("why", why.into())]));
+    let broken_off = |why: String| Refusal::bad_request(words.with("import-broken-off", [("why", why.into())]));
+    let (file, path) = NamedTempFile::with_prefix_in("import-", &*page.data).map_err(failed)?.into_parts();
+    let (mut file, mut bytes) = (tokio::fs::File::from_std(file), 0);
+    while let Some(chunk) =
+        tokio::time::timeout(SILENCE_MAX, body.next()).await.map_err(|error| broken_off(error.to_string()))?
+    {
         let chunk = chunk.map_err(|error| broken_off(error.to_string()))?;
         bytes += chunk.len() as u64;
         if bytes > FILE_BYTES_MAX {
-            let limit = FILE_BYTES_MAX / (1024 * 1024);
-            return Err(Refusal::too_large(words.with("import-too-large", [("limit", limit.into())])));
+            return Err(too_large());
         }
         file.write_all(&chunk).await.map_err(failed)?;
     }
@@ -69,91 +145,84 @@ async fn store(catalogue: &Catalogue, words: &Words, mut body: Payload) -> Resul
     if bytes == 0 {
         return Err(Refusal::bad_request(words.say("import-empty")));
     }
-    Ok(upload)
-}
-
-/// Save the upload and start importing it.
-pub(super) async fn begin(catalogue: &Catalogue, words: &Words, asked: &Asked, body: Payload) -> Result<(), Refusal> {
-    let upload = store(catalogue, words, body).await?;
-    let name: String = asked.name.chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
-    let name = if name.trim().is_empty() { DEFAULT_NAME.to_owned() } else { name };
-    let import = ImportItems { file: upload.path.clone(), name, skip_bad: asked.skip_bad };
-    answered(words, catalogue.change.import_items.ask(import).await)
-}
-
-/// Wait up to `patience` for the import to end, and return its state.
-pub(super) async fn ended(catalogue: &Catalogue, patience: Duration) -> ImportView {
-    let mut imports = catalogue.imports.clone();
-    tokio::time::timeout(patience, imports.wait_for(|view| !view.phase.is_running())).await.ok();
-    imports.borrow().clone()
+    let name: String = forms::text(&query, "name").chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
+    let name = if name.is_empty() { format!("{}.csv", R::SUBJECT.dataset()) } else { name };
+    ask(page, words, None, Step::Begin { file: path.to_path_buf(), name, scratch: page.data.to_path_buf(), options })
+        .await
 }
 
 #[derive(Template)]
 #[template(path = "import.html")]
 struct Body<'a> {
     words: &'a Words,
-    /// The names of the required columns, and of the optional ones.
-    columns: [String; 2],
-    progress: String,
+    refusal: Option<String>,
+    subject: &'static str,
+    action: &'static str,
+    note: String,
+    columns: String,
+    report: String,
 }
 
-#[derive(Template)]
-#[template(path = "import_progress.html")]
-struct Progress {
-    /// The CSS class of the sentence.
-    tone: &'static str,
-    sentence: String,
-    addition: Option<String>,
-    /// Set while the import runs.
-    percent: Option<u64>,
-    bad: Vec<String>,
-    more_bad: Option<String>,
-}
-
-fn fragments(words: &Words, view: &ImportView) -> Vec<Fragment> {
-    let name = ("name", view.name.as_str().into());
-    let (rows, bad) = (("rows", words.count(view.rows).into()), ("bad", words.count(view.bad_rows).into()));
-    let (tone, sentence, addition) = match view.phase {
-        ImportPhase::None => ("quiet", words.say("import-none"), None),
-        ImportPhase::Checking | ImportPhase::Applying => ("", words.with("import-running", [name, rows]), None),
-        ImportPhase::Refused => ("refusal", words.with("import-refused", [name, rows, bad]), None),
-        ImportPhase::Failed => ("refusal", words.with("import-failed", [name]), view.failure.clone()),
-        ImportPhase::Done => {
-            let changed = ("changed", words.count(view.changed).into());
-            let unchanged = ("unchanged", words.count(view.unchanged).into());
-            let left_out = (view.bad_rows > 0).then(|| words.with("import-left-out", [bad]));
-            ("done", words.with("import-done", [name, changed, unchanged]), left_out)
-        }
+async fn draw<R: Importer>(page: &Page<R, Catalogue>, refusal: Option<Refusal>) -> Answer {
+    let (words, subject) = (&page.words, domain::word::word_of(&R::SUBJECT));
+    let last = BlockId::last(&page.reader, R::SUBJECT.dataset()).await.map_err(failed)?;
+    let view = visible::<R>(&page.imports.borrow());
+    let body = Body {
+        words,
+        refusal: refusal.as_ref().map(|refusal| refusal.said(words)),
+        subject,
+        action: R::PAGE,
+        note: words.say(&format!("import-about-{subject}")),
+        columns: layout::fields(R::SUBJECT).join(", "),
+        report: report::html(words, &view, last.as_ref(), R::STEP),
     };
-    let percent = (view.bytes_done * 100).checked_div(view.bytes_total).unwrap_or(0).min(100);
-    let more_bad = view.bad_rows.saturating_sub(view.bad.len() as u64);
-    let progress = Progress {
-        tone,
-        sentence,
-        addition,
-        percent: view.phase.is_running().then_some(percent),
-        bad: view.bad.iter().map(|row| row.said(words)).collect(),
-        more_bad: (more_bad > 0).then(|| words.with("import-more-bad", [("n", words.count(more_bad).into())])),
-    };
-    vec![Fragment { name: "import", html: progress.render().unwrap_or_default() }]
+    let mut answer = page.draw_live(&words.say(&format!("import-title-{subject}")), R::MENU, R::LIVE, &body)?;
+    if let Some(refusal) = refusal {
+        *answer.status_mut() = refusal.status();
+    }
+    Ok(answer)
 }
 
-pub async fn page(page: Page<ChangeCatalogue, Catalogue>) -> Answer {
-    let view = page.imports.borrow().clone();
-    let progress = fragments(&page.words, &view).pop().map(|fragment| fragment.html).unwrap_or_default();
-    let columns = [true, false].map(|needed| {
-        let fields = FIELDS.iter().filter(|field| field.needed == needed);
-        fields.flat_map(|field| field.columns()).copied().collect::<Vec<_>>().join(", ")
-    });
-    page.draw_live(&page.say("import-title"), catalogue::PATH, LIVE, &Body { words: &page.words, columns, progress })
+async fn page<R: Importer>(page: Page<R, Catalogue>) -> Answer {
+    draw(&page, None).await
 }
 
-pub async fn upload(page: Page<ChangeCatalogue, Catalogue>, asked: Query<Asked>, body: Payload) -> Answer {
+async fn upload<R: Importer>(page: Page<R, Catalogue>, sent: (HttpRequest, Query<Filled>, Payload)) -> Answer {
     // The page's script sends the file and shows the sentence.
-    begin(&page, &page.words, &asked, body).await.map_err(Refusal::as_json)?;
+    begin(&page, &page.words, sent).await.map_err(Refusal::as_json)?;
     Ok(HttpResponse::Accepted().finish())
 }
 
-pub async fn live(page: Page<ChangeCatalogue, Catalogue>) -> Answer {
-    page.stream(page.imports.clone(), fragments)
+fn step_named(name: &str) -> Option<Step> {
+    match name {
+        "apply" => Some(Step::Apply),
+        "discard" => Some(Step::Discard),
+        "undo" => Some(Step::Undo),
+        _ => None,
+    }
+}
+
+async fn step<R: Importer>(page: Page<R, Catalogue>, Form(sent): Form<Filled>) -> Answer {
+    let step = match step_named(forms::text(&sent, forms::ACTION)) {
+        Some(step) => step,
+        None => {
+            let own = sent.iter().filter(|(name, _)| ["skip_bad", "vat", "encoding", "sheet"].contains(&name.as_str()));
+            let options = ImportOptions { preview: true, ..options(&page.words, own)? };
+            Step::Recheck(report::with_chosen_columns(options, &page.imports.borrow(), &sent))
+        }
+    };
+    match ask(&page, &page.words, Some(forms::text(&sent, "id").to_owned()), step).await {
+        Ok(outcome) => {
+            tokio::time::timeout(PAGE_WAITS, outcome).await.ok();
+            Ok(seen_at(R::PAGE))
+        }
+        Err(refusal) => draw(&page, Some(refusal)).await,
+    }
+}
+
+async fn live<R: Importer>(page: Page<R, Catalogue>) -> Answer {
+    let last = BlockId::last(&page.reader, R::SUBJECT.dataset()).await.map_err(failed)?;
+    page.stream(page.imports.clone(), move |words, view| {
+        vec![Fragment { name: "import", html: report::html(words, &visible::<R>(view), last.as_ref(), R::STEP) }]
+    })
 }

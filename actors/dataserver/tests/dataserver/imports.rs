@@ -1,7 +1,7 @@
 //! Files of items.
 
 use dataserver::browse;
-use dataserver::requests::{ImportItems, ImportPhase, PutItems};
+use dataserver::requests::{Import, ImportOptions, ImportPhase, PutItems, Step, Subject};
 use domain::vat::VatRate;
 use messages::v1::catalogue::{ITEMS, Item, Unit};
 
@@ -46,7 +46,7 @@ async fn a_file_is_imported_whatever_its_delimiter_mark_and_order() {
 }
 
 const BAD_FILE: &[u8] = b"code,name,price,vat,unit,barcodes,plu,min_age,marked\n\
-A,Good,1.00,22,,,,,\n\
+A,Cr\xc3\xa8me br\xc3\xbbl\xc3\xa9e caf\xc3\xa9,1.00,22,,,,,\n\
 ,No code,1.00,22,,,,,\n\
 B,Price,1.005,22,,,,,\n\
 C,Vat,1.00,200,,,,,\n\
@@ -58,7 +58,7 @@ H,Marked,1.00,22,,,,,maybe\n\
 A,Twice,1.00,22,,,,,\n\
 I,Short,1.00\n\
 J,\xff,1.00,22,,,,,\n\
-K,\"Two\nlines\",1.00,22,,,,,\n\
+K,\"Two\nlines\x07\",1.00,22,,,,,\n\
 L,Negative,-1,22,,,,,\n\
 M,Good too,1.00,none,,,,,\n";
 
@@ -81,7 +81,7 @@ async fn a_bad_row_is_named_by_line_column_and_reason() {
                 "items.csv:12 row: 9 columns are expected, not 3",
                 "items.csv:13 name: it is not UTF-8 text",
                 "items.csv:14 name: it has a line break, a tab or another control character",
-                "items.csv:16 price: -1.00 is not between 0 and 1000000000.00",
+                "items.csv:15 price: -1.00 is not between 0 and 1000000000.00",
             ]
         );
         assert_eq!((view.phase, view.bad_rows, view.changed), (ImportPhase::Refused, 13, 0));
@@ -98,27 +98,20 @@ async fn a_bad_row_is_named_by_line_column_and_reason() {
 async fn a_file_without_our_columns_is_refused_at_once() {
     at_hq(async |hq| {
         for (text, sentence) in [
-            ("code,name,vat\n", "items.csv:1 price: this column is missing from the first line"),
             (
-                "code,name,price,vat,colour\n",
-                "items.csv:1 colour: this column is not known: the first line names code, name, price, vat, unit, \
-                 barcodes, plu, group, marked, min_age, discountable, no_sale, open_price_from, open_price_to, deposit, tare, \
-                 shelf_life_days, ingredients, gift_card",
+                "price,vat\n",
+                "items.csv:1 code: no such column was found: name one in the header, or map one to this field",
             ),
+            ("code,colour\n", "items.csv:1 code: no other column is known: rename the others, or map them to fields"),
             ("code,code,name,price,vat\n", "items.csv:1 code: this column appears twice"),
-            ("", "items.csv:1 code: this column is missing from the first line"),
+            ("", "items.csv: the file is empty"),
         ] {
-            let file = hq.folder.path().join("items.csv");
-            std::fs::write(&file, text).unwrap();
-            let refused = hq.ask(ImportItems { file, name: "items.csv".to_owned(), skip_bad: true }).await;
-            assert_eq!(refused.unwrap_err().to_string(), sentence);
+            assert_eq!(hq.step(Subject::Items, hq.file(text, ImportOptions::default())).await.unwrap_err(), sentence);
         }
-        let file = hq.folder.path().join("nowhere.csv");
-        let refused = hq.ask(ImportItems { file, name: "nowhere.csv".to_owned(), skip_bad: true }).await;
-        assert_eq!(
-            refused.unwrap_err().to_string(),
-            "nowhere.csv cannot be read: No such file or directory (os error 2)"
-        );
+        let (scratch, name) = (hq.folder.path().to_owned(), "nowhere.csv".to_owned());
+        let begin = Step::Begin { file: scratch.join(&name), name, scratch, options: ImportOptions::default() };
+        let refused = hq.step(Subject::Items, begin).await;
+        assert_eq!(refused.unwrap_err(), "nowhere.csv cannot be read: No such file or directory (os error 2)");
     })
     .await;
 }
@@ -127,9 +120,8 @@ async fn a_file_without_our_columns_is_refused_at_once() {
 async fn a_price_by_hand_does_not_wait_for_a_long_import() {
     at_hq(async |hq| {
         let rows: String = (0..20_000).map(|n| format!("I{n:05},Item {n},1.00,22\n")).collect();
-        let file = hq.folder.path().join("items.csv");
-        std::fs::write(&file, format!("code,name,price,vat\n{rows}")).unwrap();
-        let import = ImportItems { file, name: "items.csv".to_owned(), skip_bad: false };
+        let step = hq.file(format!("code,name,price,vat\n{rows}"), ImportOptions::default());
+        let import = Import { subject: Subject::Items, id: None, step };
         hq.ask(import.clone()).await.unwrap();
         assert_eq!(hq.ask(import).await.unwrap_err().to_string(), "items.csv is being imported: wait until it ends");
         assert_eq!(hq.ask(PutItems { items: vec![item("BY-HAND", 100)] }).await.unwrap().changed, 1);

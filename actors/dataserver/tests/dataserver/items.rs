@@ -75,11 +75,11 @@ async fn a_price_that_has_ended_is_remembered_by_the_publisher_alone() {
         let start = hq.clock.now();
         hq.ask(PutItems { items: vec![item("A", 100)] }).await.unwrap();
         hq.clock.set(start + TimeDelta::days(2));
-        let claimed = PastPrice { price: Money::from_minor(1), until: start };
+        let claimed = PastPrice { price: Money::from_minor(1).into(), until: start };
         let cheaper = Item { past_prices: vec![claimed], ..item("A", 80) };
         assert_eq!(hq.ask(PutItems { items: vec![cheaper.clone()] }).await, published(2, 1, 0));
         let kept = browse::item(&hq.database.reader, "A").await.unwrap().unwrap();
-        let ended = PastPrice { price: Money::from_minor(100), until: start + TimeDelta::days(2) };
+        let ended = PastPrice { price: Money::from_minor(100).into(), until: start + TimeDelta::days(2) };
         assert_eq!(kept.past_prices, [ended]);
         assert_eq!(hq.ask(PutItems { items: vec![cheaper] }).await, published(2, 0, 1));
         assert_eq!(hq.ask(PutItems { items: vec![kept] }).await, published(2, 0, 1));

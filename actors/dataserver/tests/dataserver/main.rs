@@ -5,15 +5,17 @@
 mod imports;
 mod items;
 mod operators;
+mod other_systems;
+mod previews;
 mod texts;
 mod till_settings;
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use dataserver::import::view::Note;
 use dataserver::publisher::CataloguePublisher;
-use dataserver::requests::{ImportItems, ImportView, PublishError, Published};
+use dataserver::requests::{Import, ImportOptions, ImportPhase, ImportView, PublishError, Published, Step, Subject};
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::vat::VatRate;
@@ -63,11 +65,43 @@ impl Hq {
         self.publisher.reference::<M>().ask(message).await.unwrap()
     }
 
-    async fn import(&mut self, text: &[u8], skip_bad: bool) -> ImportView {
-        let file: PathBuf = self.folder.path().join("items.csv");
+    fn file(&self, text: impl AsRef<[u8]>, options: ImportOptions) -> Step {
+        let (scratch, name) = (self.folder.path().to_owned(), "items.csv".to_owned());
+        let file = scratch.join(&name);
         std::fs::write(&file, text).unwrap();
-        self.ask(ImportItems { file, name: "items.csv".to_owned(), skip_bad }).await.unwrap();
-        self.imports.wait_for(|view| !view.phase.is_running()).await.unwrap().clone()
+        Step::Begin { file, name, scratch, options }
+    }
+
+    /// The outcome, or the sentence with which the step was refused.
+    async fn step(&self, subject: Subject, step: Step) -> Result<ImportView, String> {
+        let outcome = self.ask(Import { subject, id: None, step }).await.map_err(|error| error.to_string())?;
+        Ok(outcome.await.unwrap())
+    }
+
+    async fn import(&self, text: &[u8], skip_bad: bool) -> ImportView {
+        let options = ImportOptions { skip_bad, ..ImportOptions::default() };
+        self.step(Subject::Items, self.file(text, options)).await.unwrap()
+    }
+
+    /// Import a file that must be taken.
+    async fn load(&self, text: impl AsRef<[u8]>) -> ImportView {
+        let view = self.import(text.as_ref(), false).await;
+        assert_eq!(view.phase, ImportPhase::Done, "{:?} {:?}", view.bad, view.failure);
+        view
+    }
+
+    /// The first page of the catalogue, without past prices.
+    async fn items(&self) -> Vec<Item> {
+        let page = dataserver::browse::items(&self.database.reader, "", "", None, usize::MAX).await.unwrap();
+        page.items.into_iter().map(|item| Item { past_prices: Vec::new(), ..item }).collect()
+    }
+
+    /// Replace the publisher by a new one on the same database.
+    async fn restart(&mut self) {
+        let mut tree = Tree::new("hq");
+        (self.publisher, self.imports) =
+            dataserver::tree::publisher(&mut tree, &self.database, &self.clock, Arc::new(|| ()));
+        std::mem::replace(&mut self.node, tree.start().await).shutdown().await;
     }
 
     async fn versions(&self, dataset: &'static str) -> u64 {
@@ -97,4 +131,13 @@ fn item(code: &str, price: i64) -> Item {
 
 fn published(version: u64, changed: u64, unchanged: u64) -> Result<Published, PublishError> {
     Ok(Published { version, changed, unchanged })
+}
+
+/// The notes of a report as "kind about: examples", sorted.
+fn notes(view: &ImportView) -> Vec<String> {
+    let line =
+        |note: &Note| format!("{}: {}", format!("{} {}", note.kind, note.about).trim(), note.examples.join("; "));
+    let mut lines: Vec<String> = view.notes.iter().map(line).collect();
+    lines.sort();
+    lines
 }

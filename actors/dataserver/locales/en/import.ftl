@@ -1,0 +1,110 @@
+## The page
+import-title-items = Import items
+import-title-cashiers = Import cashiers
+import-file = Import a file
+import-about-items = A CSV or Excel file: your own, a price list, or an export of Shopify, Square, WooCommerce, Loyverse, Odoo or 1C. To change prices, a code or barcode and the price are enough.
+import-about-cashiers = A CSV or Excel file. A new cashier needs a number, a name and a PIN; an empty PIN keeps the current one.
+import-file-note = A missing column leaves its field alone; an empty cell clears it.
+import-columns = Column names
+import-choose = File
+import-preview = Preview before saving
+import-skip-bad = Skip bad rows and import the rest
+import-begin = Upload
+import-needs-script = Sending a file needs JavaScript. Without it, use this command at the head office:
+import-last = The last import
+import-apply = Apply changes
+import-apply-sure = There are warnings above. The changes reach the tills at once.
+import-discard = Cancel
+import-undo = Undo the import of { $name }
+import-undo-sure = What the file added is removed, and what it changed is restored, on all tills. Later edits are kept.
+import-options = Columns and options
+import-options-note = Your choice of columns is remembered when you apply the file.
+import-recheck = Check again
+import-encoding = Encoding
+import-sheet = Worksheet
+import-vat = VAT of new items without a rate, %
+import-ignore = Ignore
+export-csv = Export to CSV
+export-xlsx = Export to Excel
+
+## The report
+import-none = No file is being imported.
+import-checking = { $name }: { $rows } rows checked
+import-saving = { $name }: { $changed } rows saved
+import-previewed = { $name }: { $new } new, { $updated } changed, { $unchanged } unchanged. Nothing is saved yet.
+import-done = { $name } was imported: { $changed } added or changed, { $unchanged } unchanged.
+import-undone = The import of { $name } was undone: { $changed } restored or removed.
+import-left-out = Bad rows skipped: { $bad }.
+import-refused = { $name } was not imported: { $bad } of { $rows } rows cannot be used. Nothing was changed.
+import-failed = { $name }: nothing was changed.
+import-stopped = { $name }: stopped after { $changed } rows were saved.
+import-more = And { $n } more.
+import-source = Read as
+import-system = Export of
+import-used = Columns used
+import-ignored = Columns ignored
+import-new = New
+import-updated = Changed
+import-old-price = Old price
+import-new-price = New price
+import-other-fields = Other fields
+
+## Warnings and assumptions. Examples follow each.
+import-note-cleared = Values cleared in "{ $about }" ({ $count })
+import-note-price-jump = Prices that at least double or halve ({ $count })
+import-note-zero-price = New items with a price of zero ({ $count })
+import-note-shared-barcode = Barcodes or numbers shared by several items ({ $count })
+import-note-similar-code = Near-duplicate codes; a spreadsheet may have dropped leading zeros ({ $count })
+import-note-kept = Edited in the meantime; those edits were kept ({ $count })
+import-note-remembered = Columns read as you chose before
+import-note-rival-columns = The column "{ $about }" is used instead of
+import-note-skipped = Lines skipped as headings, totals, images, parent or archived products ({ $count })
+import-note-repeated = Lines that repeat an item and were joined with it ({ $count })
+import-note-heading = The heading above is taken as the group ({ $count })
+import-note-no-code = No code in the file; the ID, barcode or name is used as the code ({ $count })
+import-note-code-taken = An earlier line has the same code; this item gets another ({ $count })
+import-note-no-price = New items without a price; the cashier enters it until one is imported ({ $count })
+import-note-no-vat = No VAT rate in the file; new items get VAT { $about } ({ $count })
+import-note-gap = Empty price or VAT rate; the current one is kept ({ $count })
+import-note-taxes = VAT is the sum of an item's taxes, rounded to two decimals and taken as included in the price
+import-note-other-unit = Units other than piece and kilogram are ignored; new items are sold by the piece ({ $count })
+import-note-left-out = Invalid barcodes, tares or shelf lives were left out ({ $count })
+import-note-lost-zeros = Barcodes that lost their leading zeros stay as stored ({ $count })
+
+## Columns that have no label in a form
+import-field-name = Name
+import-field-unit = Unit
+import-field-by-weight = Sold by weight (yes/no)
+import-field-variant = Variant, added to code and name
+import-field-option = Variant, added to the name
+import-field-skip-row = Skip the row (yes/no)
+import-field-handle = Product ID
+import-field-spare-code = ID
+import-field-spare-name = Name of a new item
+import-field-row-type = Product type
+import-field-parent = Parent product
+import-field-taxable = Taxable
+import-field-tax = Tax (yes/no)
+import-field-last-name = Last name
+
+## Refusals
+import-busy = { $file } is being imported: wait until it ends
+import-broken-off = The upload was interrupted: { $why }.
+import-too-large = The file is larger than { $limit } MiB: split it.
+import-empty = The file is empty.
+import-not-flag = The parameter `{ $name }` must be true or false.
+import-unknown-parameter = Unknown parameter `{ $name }`, expected one of name, preview, skip_bad, map, vat, encoding, sheet.
+export-formats = The format must be csv or xlsx.
+export-busy = Too many exports are running. Try again in a minute.
+bad-no-key-column = no such column was found: name one in the header, or map one to this field
+bad-only-column = no other column is known: rename the others, or map them to fields
+bad-map = "{ $given }" is not COLUMN=FIELD with one of the fields { $known }
+bad-no-item = { $given } is not in the catalogue, and a new item needs a name
+bad-several-items = { $given } belongs to several items ({ $codes }): give the code
+bad-cashier-role = "{ $given }" is not a role: cashier, senior cashier or store admin is expected
+bad-cashier-store = "{ $given }" is not a store code
+bad-secret = the spreadsheet has damaged it: format the column as text
+bad-no-preview = This preview was refused, applied or replaced, or has expired. Upload the file again.
+bad-no-undo = Nothing to undo: only the last import can be undone, and only once.
+bad-import-restarted = The publisher was restarted: import the file again.
+bad-import-stopped = Storage failed: { $why }

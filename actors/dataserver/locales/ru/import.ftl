@@ -1,0 +1,110 @@
+## The page
+import-title-items = Загрузка товаров
+import-title-cashiers = Загрузка кассиров
+import-file = Загрузить из файла
+import-about-items = Файл CSV или Excel: ваш собственный, прайс-лист или выгрузка из 1С, Shopify, Square, WooCommerce, Loyverse, Odoo. Чтобы изменить цены, достаточно кода или штрихкода и цены.
+import-about-cashiers = Файл CSV или Excel. Для нового кассира нужны номер, имя и PIN-код; если PIN-код не указан, остаётся прежний.
+import-file-note = Если столбца нет, поле не меняется; пустая ячейка очищает его.
+import-columns = Названия столбцов
+import-choose = Файл
+import-preview = Показать изменения перед сохранением
+import-skip-bad = Пропустить строки с ошибками и загрузить остальные
+import-begin = Загрузить
+import-needs-script = Для отправки файла нужен JavaScript. Без него выполните в центральном офисе команду:
+import-last = Последняя загрузка
+import-apply = Применить изменения
+import-apply-sure = Выше есть предупреждения. Изменения сразу попадут на кассы.
+import-discard = Отмена
+import-undo = Отменить загрузку { $name }
+import-undo-sure = На всех кассах добавленное из файла будет удалено, а изменённое — восстановлено. Более поздние правки сохранятся.
+import-options = Столбцы и параметры
+import-options-note = Выбор столбцов запомнится, когда вы примените изменения.
+import-recheck = Проверить снова
+import-encoding = Кодировка
+import-sheet = Лист
+import-vat = НДС новых товаров без ставки, %
+import-ignore = Не загружать
+export-csv = Выгрузить в CSV
+export-xlsx = Выгрузить в Excel
+
+## The report
+import-none = Сейчас ничего не загружается.
+import-checking = { $name }, проверено строк: { $rows }
+import-saving = { $name }, сохранено строк: { $changed }
+import-previewed = Файл { $name } проверен. Новых: { $new }, изменится: { $updated }, без изменений: { $unchanged }. Пока ничего не сохранено.
+import-done = Файл { $name } загружен. Добавлено и изменено: { $changed }, без изменений: { $unchanged }.
+import-undone = Загрузка { $name } отменена. Восстановлено и удалено: { $changed }.
+import-left-out = Пропущено строк с ошибками: { $bad }.
+import-refused = Файл { $name } не загружен. Строк с ошибками: { $bad } из { $rows }. Ничего не изменилось.
+import-failed = { $name }: ничего не изменилось.
+import-stopped = { $name }: работа прервана, сохранено строк: { $changed }.
+import-more = И ещё { $n }.
+import-source = Формат
+import-system = Выгрузка из
+import-used = Прочитанные столбцы
+import-ignored = Пропущенные столбцы
+import-new = Новые
+import-updated = Изменённые
+import-old-price = Старая цена
+import-new-price = Новая цена
+import-other-fields = Другие поля
+
+## Warnings and assumptions. Examples follow each.
+import-note-cleared = Удаляются значения поля «{ $about }» ({ $count })
+import-note-price-jump = Цена меняется вдвое и более ({ $count })
+import-note-zero-price = Новые товары с нулевой ценой ({ $count })
+import-note-shared-barcode = Один штрихкод или номер у нескольких товаров ({ $count })
+import-note-similar-code = Почти одинаковые коды; возможно, Excel убрал нули в начале ({ $count })
+import-note-kept = За это время были правки; они сохранены ({ $count })
+import-note-remembered = Столбцы прочитаны так, как вы выбрали раньше
+import-note-rival-columns = Использован столбец «{ $about }», а не
+import-note-skipped = Пропущены строки заголовков, итогов, изображений, родительских и архивных товаров ({ $count })
+import-note-repeated = Строки повторяют товар и объединены с ним ({ $count })
+import-note-heading = Группа взята из заголовка выше ({ $count })
+import-note-no-code = В файле нет кода; кодом служит идентификатор, штрихкод или название ({ $count })
+import-note-code-taken = Код уже встречался выше; товару назначен другой ({ $count })
+import-note-no-price = Новые товары без цены; пока она не загружена, её вводит кассир ({ $count })
+import-note-no-vat = В файле нет ставки; НДС новых товаров — { $about } ({ $count })
+import-note-gap = Цена или ставка НДС не указана; остаётся прежняя ({ $count })
+import-note-taxes = НДС — сумма налогов товара, округлённая до сотых; считается, что он входит в цену
+import-note-other-unit = Единицы, кроме штук и килограммов, пропущены; новые товары продаются поштучно ({ $count })
+import-note-left-out = Пропущены неверные штрихкоды, вес тары или сроки годности ({ $count })
+import-note-lost-zeros = Штрихкоды, потерявшие нули в начале, остаются прежними ({ $count })
+
+## Columns that have no label in a form
+import-field-name = Название / имя
+import-field-unit = Единица
+import-field-by-weight = Весовой (да/нет)
+import-field-variant = Характеристика, добавляется к коду и названию
+import-field-option = Вариант, добавляется к названию
+import-field-skip-row = Пропустить строку (да/нет)
+import-field-handle = Идентификатор товара
+import-field-spare-code = Идентификатор
+import-field-spare-name = Название нового товара
+import-field-row-type = Тип товара
+import-field-parent = Родительский товар
+import-field-taxable = Облагается налогом
+import-field-tax = Налог (да/нет)
+import-field-last-name = Фамилия
+
+## Refusals
+import-busy = Уже загружается файл { $file }: дождитесь окончания.
+import-broken-off = Отправка файла прервалась: { $why }.
+import-too-large = Файл больше { $limit } МиБ: разделите его.
+import-empty = Файл пустой.
+import-not-flag = Параметр `{ $name }` должен быть true или false.
+import-unknown-parameter = Неизвестный параметр `{ $name }`; допустимы name, preview, skip_bad, map, vat, encoding, sheet.
+export-formats = Формат должен быть csv или xlsx.
+export-busy = Идёт слишком много выгрузок. Повторите через минуту.
+bad-no-key-column = такой столбец не найден: назовите его в заголовке или выберите вручную
+bad-only-column = остальные столбцы не распознаны: переименуйте их или выберите вручную
+bad-map = «{ $given }»: нужно СТОЛБЕЦ=ПОЛЕ, где поле — одно из { $known }
+bad-no-item = { $given } нет в каталоге, а новому товару нужно название
+bad-several-items = { $given } есть у нескольких товаров ({ $codes }): укажите код
+bad-cashier-role = «{ $given }» — не роль: допустимы кассир, старший кассир, администратор
+bad-cashier-store = «{ $given }» — не код магазина
+bad-secret = значение испорчено таблицей: задайте столбцу текстовый формат
+bad-no-preview = Этот файл отклонён, уже применён, заменён другим или ждал слишком долго. Загрузите его снова.
+bad-no-undo = Отменять нечего: отменить можно только последнюю загрузку и только один раз.
+bad-import-restarted = Служба каталога перезапущена: загрузите файл снова.
+bad-import-stopped = Сбой хранилища: { $why }

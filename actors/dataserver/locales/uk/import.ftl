@@ -1,0 +1,110 @@
+## The page
+import-title-items = Завантаження товарів
+import-title-cashiers = Завантаження касирів
+import-file = Завантажити з файлу
+import-about-items = Файл CSV або Excel: ваш власний, прайс-лист чи експорт із 1С, Shopify, Square, WooCommerce, Loyverse, Odoo. Щоб змінити ціни, достатньо коду або штрихкоду та ціни.
+import-about-cashiers = Файл CSV або Excel. Для нового касира потрібні номер, ім’я та PIN-код; якщо PIN-код не вказано, залишається попередній.
+import-file-note = Якщо стовпця немає, поле не змінюється; порожня клітинка очищає його.
+import-columns = Назви стовпців
+import-choose = Файл
+import-preview = Показати зміни перед збереженням
+import-skip-bad = Пропустити рядки з помилками й завантажити решту
+import-begin = Завантажити
+import-needs-script = Щоб надіслати файл, потрібен JavaScript. Без нього виконайте в центральному офісі команду:
+import-last = Останнє завантаження
+import-apply = Застосувати зміни
+import-apply-sure = Вище є попередження. Зміни одразу потраплять на каси.
+import-discard = Скасувати
+import-undo = Скасувати завантаження { $name }
+import-undo-sure = На всіх касах додане з файлу буде видалено, а змінене — відновлено. Пізніші правки збережуться.
+import-options = Стовпці та параметри
+import-options-note = Вибір стовпців запам’ятається, коли ви застосуєте зміни.
+import-recheck = Перевірити знову
+import-encoding = Кодування
+import-sheet = Аркуш
+import-vat = ПДВ нових товарів без ставки, %
+import-ignore = Не завантажувати
+export-csv = Експорт у CSV
+export-xlsx = Експорт в Excel
+
+## The report
+import-none = Зараз нічого не завантажується.
+import-checking = { $name }, перевірено рядків: { $rows }
+import-saving = { $name }, збережено рядків: { $changed }
+import-previewed = Файл { $name } перевірено. Нових: { $new }, зміниться: { $updated }, без змін: { $unchanged }. Поки нічого не збережено.
+import-done = Файл { $name } завантажено. Додано та змінено: { $changed }, без змін: { $unchanged }.
+import-undone = Завантаження { $name } скасовано. Відновлено та видалено: { $changed }.
+import-left-out = Пропущено рядків із помилками: { $bad }.
+import-refused = Файл { $name } не завантажено. Рядків із помилками: { $bad } з { $rows }. Нічого не змінилося.
+import-failed = { $name }: нічого не змінилося.
+import-stopped = { $name }: роботу перервано, збережено рядків: { $changed }.
+import-more = І ще { $n }.
+import-source = Формат
+import-system = Експорт із
+import-used = Прочитані стовпці
+import-ignored = Пропущені стовпці
+import-new = Нові
+import-updated = Змінені
+import-old-price = Стара ціна
+import-new-price = Нова ціна
+import-other-fields = Інші поля
+
+## Warnings and assumptions. Examples follow each.
+import-note-cleared = Видаляються значення поля «{ $about }» ({ $count })
+import-note-price-jump = Ціна змінюється вдвічі й більше ({ $count })
+import-note-zero-price = Нові товари з нульовою ціною ({ $count })
+import-note-shared-barcode = Один штрихкод або номер у кількох товарів ({ $count })
+import-note-similar-code = Майже однакові коди; можливо, Excel прибрав нулі на початку ({ $count })
+import-note-kept = За цей час були правки; їх збережено ({ $count })
+import-note-remembered = Стовпці прочитано так, як ви вибрали раніше
+import-note-rival-columns = Використано стовпець «{ $about }», а не
+import-note-skipped = Пропущено рядки заголовків, підсумків, зображень, батьківських та архівних товарів ({ $count })
+import-note-repeated = Рядки повторюють товар і об’єднані з ним ({ $count })
+import-note-heading = Групу взято із заголовка вище ({ $count })
+import-note-no-code = У файлі немає коду; кодом слугує ідентифікатор, штрихкод або назва ({ $count })
+import-note-code-taken = Код уже траплявся вище; товару призначено інший ({ $count })
+import-note-no-price = Нові товари без ціни; доки її не завантажено, її вводить касир ({ $count })
+import-note-no-vat = У файлі немає ставки; ПДВ нових товарів — { $about } ({ $count })
+import-note-gap = Ціну або ставку ПДВ не вказано; залишається попередня ({ $count })
+import-note-taxes = ПДВ — сума податків товару, округлена до сотих; вважається, що він входить у ціну
+import-note-other-unit = Одиниці, крім штук і кілограмів, пропущено; нові товари продаються поштучно ({ $count })
+import-note-left-out = Пропущено хибні штрихкоди, вагу тари або терміни придатності ({ $count })
+import-note-lost-zeros = Штрихкоди, що втратили нулі на початку, залишаються без змін ({ $count })
+
+## Columns that have no label in a form
+import-field-name = Назва / ім’я
+import-field-unit = Одиниця
+import-field-by-weight = Ваговий (так/ні)
+import-field-variant = Характеристика, додається до коду й назви
+import-field-option = Варіант, додається до назви
+import-field-skip-row = Пропустити рядок (так/ні)
+import-field-handle = Ідентифікатор товару
+import-field-spare-code = Ідентифікатор
+import-field-spare-name = Назва нового товару
+import-field-row-type = Тип товару
+import-field-parent = Батьківський товар
+import-field-taxable = Оподатковується
+import-field-tax = Податок (так/ні)
+import-field-last-name = Прізвище
+
+## Refusals
+import-busy = Уже завантажується файл { $file }: дочекайтеся завершення.
+import-broken-off = Надсилання файлу перервалося: { $why }.
+import-too-large = Файл більший за { $limit } МіБ: розділіть його.
+import-empty = Файл порожній.
+import-not-flag = Параметр `{ $name }` має бути true або false.
+import-unknown-parameter = Невідомий параметр `{ $name }`; допустимі name, preview, skip_bad, map, vat, encoding, sheet.
+export-formats = Формат має бути csv або xlsx.
+export-busy = Триває забагато експортів. Повторіть за хвилину.
+bad-no-key-column = такий стовпець не знайдено: назвіть його в заголовку або виберіть вручну
+bad-only-column = решту стовпців не розпізнано: перейменуйте їх або виберіть вручну
+bad-map = «{ $given }»: потрібно СТОВПЕЦЬ=ПОЛЕ, де поле — одне з { $known }
+bad-no-item = { $given } немає в каталозі, а новому товару потрібна назва
+bad-several-items = { $given } є в кількох товарів ({ $codes }): вкажіть код
+bad-cashier-role = «{ $given }» — не роль: допустимі касир, старший касир, адміністратор
+bad-cashier-store = «{ $given }» — не код магазину
+bad-secret = значення зіпсовано таблицею: задайте стовпцю текстовий формат
+bad-no-preview = Цей файл відхилено, уже застосовано, замінено іншим або він чекав надто довго. Завантажте його знову.
+bad-no-undo = Нічого скасовувати: скасувати можна лише останнє завантаження й лише один раз.
+bad-import-restarted = Службу каталогу перезапущено: завантажте файл знову.
+bad-import-stopped = Збій сховища: { $why }

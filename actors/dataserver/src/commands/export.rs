@@ -1,0 +1,32 @@
+//! `hq-node export items`: writes the catalogue to a file, also while the head office runs.
+
+use std::fs::File;
+use std::path::PathBuf;
+
+use anyhow::{Context, bail};
+use clap::Subcommand;
+use program::office::Office;
+use sheets::write::Format;
+
+#[derive(Debug, Subcommand)]
+pub enum What {
+    /// All items, in a file that can be edited and imported again.
+    Items {
+        /// Its name ends in .csv or .xlsx.
+        file: PathBuf,
+        #[command(flatten)]
+        at: Office,
+    },
+}
+
+pub(super) async fn run(What::Items { file, at }: What) -> anyhow::Result<()> {
+    let fits = |format: &Format| file.extension().is_some_and(|end| end.eq_ignore_ascii_case(format.extension()));
+    let Some(format) = [Format::Csv, Format::Xlsx].into_iter().find(fits) else {
+        bail!("{}: the name must end in .csv or .xlsx", file.display());
+    };
+    let db = at.read_only().await?;
+    let out = File::create(&file).with_context(|| format!("{} cannot be written", file.display()))?;
+    let (_, count) = crate::export::items(&db, format, out).await?;
+    println!("{}: {count} items", file.display());
+    Ok(db.close().await?)
+}

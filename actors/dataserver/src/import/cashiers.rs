@@ -1,0 +1,133 @@
+//! Compares a file of cashiers with the stored ones. PINs and cards are hashed here, and appear in no report.
+
+use std::collections::HashMap;
+
+use domain::ids::{OperatorNumber, StoreId};
+use domain::validation::{Mistake, check_count};
+use domain::{mistake, require};
+use messages::codec::{from_body, to_body};
+use messages::v1::catalogue::{OPERATORS, Operator, Role};
+use sheets::{Row, Sheet, cell};
+
+use super::items::Check;
+use super::layout::Layout;
+use super::plan::Edit;
+use super::{BLOCK_ROWS, in_background};
+use crate::invalid::Invalid;
+use crate::publisher::operators::hashed;
+use crate::requests::{NewOperator, PublishError};
+use crate::{pin, rows, rules};
+
+const ROLES: [(Role, &str); 3] = [
+    (Role::Cashier, "cashier|кассир|касир|продавец|продавець|продавец-кассир|продавець-касир"),
+    (Role::SeniorCashier, "senior cashier|supervisor|старший кассир|старший касир"),
+    (
+        Role::StoreAdmin,
+        "store admin|store administrator|administrator|admin|store manager|администратор|администратор магазина|\
+         адміністратор|адміністратор магазину",
+    ),
+];
+
+/// Fill the plan and the report. A file is one block, so that two people can swap cards in one transaction.
+pub(crate) async fn check(check: Check<'_>, mut sheet: Sheet) -> Result<(), PublishError> {
+    let Check { db, layout, view, progress, plan, .. } = check;
+    let mut all = HashMap::new();
+    for body in rows::all(db, OPERATORS).await? {
+        let operator: Operator = from_body(&body)?;
+        all.insert(operator.number.0.clone(), operator);
+    }
+    let (mut row, mut count) = (Row::default(), 0);
+    // Count first, since hashing the PINs of a full file takes minutes.
+    while sheet.next_row(&mut row)? {
+        count += 1;
+        check_count("row", count, BLOCK_ROWS)?;
+    }
+    sheet.rewind()?;
+    let (mut lines, mut changed) = (HashMap::new(), Vec::new());
+    while sheet.next_row(&mut row)? {
+        let line = row.number();
+        if row.is_total() {
+            view.note("skipped", "", line);
+            continue;
+        }
+        (view.rows, view.bytes_done) = (view.rows + 1, sheet.bytes_done());
+        progress.send_modify(|shown| (shown.rows, shown.bytes_done) = (view.rows, view.bytes_done));
+        let given = read(layout, &row, &all).and_then(|new| match lines.insert(new.number.0.clone(), line) {
+            Some(first) => Err(mistake!("number", "bad-code-twice", given = new.number, line = first)),
+            None => Ok(new),
+        });
+        let Ok(new) = given.map_err(|mistake| view.refuse(line, mistake)) else { continue };
+        let old = all.get(&new.number.0).cloned();
+        let operator = in_background(move || hashed(new, old)).await?;
+        match all.insert(operator.number.0.clone(), operator.clone()) {
+            Some(old) if old == operator => view.unchanged += 1,
+            old => changed.push((line, old, operator)),
+        }
+    }
+    let mut edits = Vec::new();
+    for (line, old, new) in changed {
+        let others = || all.values().filter(|other| other.number != new.number);
+        if let Some(holder) = others().find(|other| new.card_hash.is_some() && other.card_hash == new.card_hash) {
+            view.refuse(line, mistake!("card", "bad-card-taken", other = holder.number));
+            continue;
+        }
+        let number = new.number.0.clone();
+        let is_similar = |other: &&Operator| other.number.0.trim_start_matches('0') == number.trim_start_matches('0');
+        if let Some(other) = others().find(is_similar) {
+            view.note("similar-code", "", format_args!("{number}, {}", other.number));
+        }
+        if old.as_ref().is_some_and(|old| old.card_hash.is_some()) && new.card_hash.is_none() {
+            view.note("cleared", "card", &number);
+        }
+        if old.as_ref().is_some_and(|old| !old.stores.is_empty()) && new.stores.is_empty() {
+            view.note("cleared", "stores", &number);
+        }
+        view.change(line, &number, old.as_ref(), &new);
+        edits.push(Edit {
+            key: number,
+            before: old.map(|old| to_body(&old).into()),
+            after: Some(to_body(&new).into()),
+        });
+    }
+    Ok(plan.push(&edits)?)
+}
+
+fn read(layout: &Layout, row: &Row, all: &HashMap<String, Operator>) -> Result<NewOperator, Mistake> {
+    row.check_width()?;
+    let cell = |field| layout.cell(row, field);
+    let number = cell::code(cell("number").unwrap_or_default()).map_err(|bad| bad.within("number", ""))?;
+    let old = all.get(number.as_ref());
+    let names: Vec<&str> = ["name", "last_name"].into_iter().filter_map(cell).collect();
+    let name = match old {
+        Some(old) if names.is_empty() => old.name.clone(),
+        _ => cell::text(names.join(" ").trim()).map_err(|bad| bad.within("name", ""))?.into_owned(),
+    };
+    let role = match cell("role") {
+        None => old.map_or(Role::Cashier, |old| old.role),
+        Some("") => Role::Cashier,
+        Some(given) => {
+            let named =
+                ROLES.iter().find(|(_, names)| names.split('|').any(|name| sheets::key(name) == sheets::key(given)));
+            named.ok_or_else(|| mistake!("role", "bad-cashier-role", given = sheets::excerpt(given)))?.0
+        }
+    };
+    let secret = |field| {
+        let text = cell(field).map(|text| cell::code(text).map(String::from));
+        text.transpose().map_err(|_| mistake!(field, "bad-secret"))
+    };
+    let stores = cell("stores").map(stores).transpose()?;
+    let (pin, card) = (secret("pin")?.filter(|pin| !pin.is_empty()), secret("card")?);
+    let new = NewOperator { number: OperatorNumber(number.into_owned()), name, pin, role, card, stores };
+    if let Err(Invalid::Operator(_, mistake)) = rules::refuse_operator(&new) {
+        return Err(mistake);
+    }
+    require!(old.is_some() || new.pin.is_some(), "pin", "bad-no-pin", given = new.number);
+    pin::check(&new, old.is_some())?;
+    Ok(new)
+}
+
+fn stores(text: &str) -> Result<Vec<StoreId>, Mistake> {
+    let refused = |code| mistake!("stores", "bad-cashier-store", given = sheets::excerpt(code));
+    let codes = text.split(['|', ',', ';']).map(str::trim).filter(|code| !code.is_empty());
+    codes.map(|code| code.parse().map_err(|_| refused(code))).collect()
+}

@@ -1,0 +1,256 @@
+//! Turns the rows of a file into one draft for each item: joins variants to their products, skips headings and totals.
+
+use std::collections::HashMap;
+
+use domain::item::{CODE_CHARS_MAX, FIELDS, GROUP_CHARS_MAX};
+use domain::require;
+use domain::validation::Mistake;
+use rust_decimal::Decimal;
+use sheets::{Row, Sheet, cell};
+
+use super::BLOCK_ROWS;
+use super::layout::{Layout, SHOPIFY, WOOCOMMERCE, digest};
+
+/// No field takes a longer cell: the longest is a full list of barcodes.
+const CELL_BYTES_MAX: usize = 16 * 1024;
+/// A batch of long rows ends early.
+const BATCH_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// Parent products whose groups are kept for their variations.
+const PARENTS_MAX: usize = 100_000;
+
+/// What a file says about an item, still as text.
+#[derive(Debug, Default)]
+pub(super) struct Draft {
+    pub(super) line: u64,
+    /// May be empty.
+    pub(super) code: String,
+    /// The other program's own key of the row, for an item without a code.
+    pub(super) spare_code: String,
+    /// Columns of the item's fields, and their cells.
+    pub(super) cells: Vec<(&'static str, String)>,
+    /// The same, but only inferred: used for a new item where `cells` says nothing.
+    pub(super) guesses: Vec<(&'static str, String)>,
+    pub(super) mistake: Option<Mistake>,
+}
+
+impl Draft {
+    pub(super) fn cell(&self, column: &str) -> Option<&str> {
+        self.cells.iter().find(|(known, _)| *known == column).map(|(_, text)| text.as_str())
+    }
+
+    fn cell_mut(&mut self, column: &str) -> Option<&mut String> {
+        self.cells.iter_mut().find(|(known, _)| *known == column).map(|(_, text)| text)
+    }
+
+    /// 1C lists an item once for each of its barcodes. Returns whether `next` is such a row and was taken in.
+    fn absorb(&mut self, next: &Draft) -> bool {
+        let is_same = !self.code.is_empty()
+            && (&self.code, &None) == (&next.code, &next.mistake)
+            && self.cells.iter().zip(&next.cells).all(|(a, b)| a == b || a.0 == "barcodes");
+        let Some((own, more)) = self.cell_mut("barcodes").zip(next.cell("barcodes")) else { return false };
+        let is_more = is_same && own.len() < CELL_BYTES_MAX && own != more;
+        if is_more {
+            own.extend(["|", more]);
+        }
+        is_more
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Batch {
+    pub(super) drafts: Vec<Draft>,
+    /// The kind of note and the line of each row that is no item of its own.
+    pub(super) skipped: Vec<(&'static str, u64)>,
+    pub(super) bytes_done: u64,
+    pub(super) is_last: bool,
+}
+
+pub(super) struct Drafts {
+    sheet: Sheet,
+    layout: Layout,
+    /// The columns that hold an item's fields, without the code.
+    columns: Vec<(&'static str, usize)>,
+    /// Yes/no columns of taxes, with their rates in per cent.
+    taxes: Vec<(usize, Decimal)>,
+    /// The last heading of a price list.
+    heading: Option<String>,
+    /// The handle and the cells of the product whose variants follow.
+    product: (String, Vec<(&'static str, String)>),
+    parent_groups: HashMap<String, String>,
+    /// Held back, since the next row may continue it.
+    last: Option<Draft>,
+}
+
+/// The number before the only per cent sign of a text such as "Tax 15% S".
+pub(super) fn percent_in(text: &str) -> Option<Decimal> {
+    let (before, _) = text.split_once('%').filter(|(_, after)| !after.contains('%'))?;
+    let number = before.trim_end().rsplit(|c: char| !c.is_ascii_digit() && !".,-".contains(c)).next()?;
+    number.replace(',', ".").parse().ok().filter(|rate| (Decimal::ZERO..=Decimal::ONE_HUNDRED).contains(rate))
+}
+
+/// The rate of a column such as `Tax - "GST" (8%)` of Square and Loyverse. A service charge is no tax on goods.
+pub(super) fn tax_of_column(name: &str) -> Option<Decimal> {
+    let name = name.to_lowercase();
+    let is_tax = ["tax -", "налог -", "податок -", "impuesto -", "steuer -", "taxe -"]
+        .iter()
+        .any(|start| name.starts_with(start));
+    percent_in(name.rsplit_once('(')?.1).filter(|_| is_tax && !name.contains("service charge"))
+}
+
+/// A code from a text of any length; the same text always gives the same code.
+pub(super) fn code_from(text: &str) -> String {
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    if text.chars().count() <= CODE_CHARS_MAX { text } else { format!("{text:.40}~{}", digest(&text)) }
+}
+
+fn is_yes(text: &str) -> bool {
+    !text.is_empty() && cell::flag(text) == Ok(true)
+}
+
+impl Drafts {
+    pub(super) fn new(sheet: Sheet, layout: Layout) -> Drafts {
+        let names = FIELDS.iter().flat_map(|field| field.columns()).filter(|name| **name != "code");
+        let columns = names.filter_map(|name| layout.places.iter().find(|(field, _)| field == name)).copied().collect();
+        let taxes = layout.places.iter().filter(|(field, _)| *field == "tax");
+        let taxes = taxes.filter_map(|(_, at)| Some((*at, tax_of_column(&sheet.header()[*at])?))).collect();
+        let (product, parent_groups) = Default::default();
+        Drafts { sheet, layout, columns, taxes, heading: None, product, parent_groups, last: None }
+    }
+
+    /// Blocks on the file. An error means that the rest of it is unreadable.
+    pub(super) fn next_batch(&mut self) -> Result<Batch, Mistake> {
+        let (mut batch, mut row, mut bytes) = (Batch::default(), Row::default(), 0);
+        while batch.drafts.len().max(batch.skipped.len()) < BLOCK_ROWS && bytes < BATCH_BYTES_MAX {
+            if !self.sheet.next_row(&mut row)? {
+                batch.drafts.extend(self.last.take());
+                batch.is_last = true;
+                break;
+            }
+            let line = row.number();
+            if self.skips(&row) {
+                batch.skipped.push(("skipped", line));
+                continue;
+            }
+            bytes += self.layout.places.iter().map(|(_, at)| row.cell(*at).len()).sum::<usize>();
+            let draft = self.draft(&row).unwrap_or_else(|bad| Draft { line, mistake: Some(bad), ..Draft::default() });
+            if self.last.as_mut().is_some_and(|last| last.absorb(&draft)) {
+                batch.skipped.push(("repeated", line));
+            } else {
+                batch.drafts.extend(self.last.replace(draft));
+            }
+        }
+        batch.bytes_done = self.sheet.bytes_done();
+        Ok(batch)
+    }
+
+    /// Whether the row is no item. What it says about the items below it is kept.
+    fn skips(&mut self, row: &Row) -> bool {
+        let layout = &self.layout;
+        let cell = |field| layout.cell(row, field).unwrap_or_default();
+        let all_empty = |fields: &[&'static str]| fields.iter().all(|field| cell(field).is_empty());
+        let group = |text: &str| format!("{text:.GROUP_CHARS_MAX$}");
+        if ["variable", "grouped"].iter().any(|kind| cell("row_type").starts_with(kind)) {
+            if self.parent_groups.len() < PARENTS_MAX {
+                let keys = [cell("code"), &format!("id:{}", cell("spare_code"))].map(code_from);
+                self.parent_groups.extend(keys.map(|key| (key, group(cell("group")))));
+            }
+            return true;
+        }
+        if row.is_total() {
+            return true;
+        }
+        let is_folder = is_yes(cell("skip_row"));
+        if is_folder || layout.has("price") && cell("price").is_empty() {
+            let text = [cell("name")].into_iter().chain(row.cells()).find(|text| !text.is_empty()).unwrap_or_default();
+            // A lone code is more likely a row that was cut off.
+            let is_code =
+                text == cell("code") && !text.contains(' ') && (layout.is_native || text.contains(char::is_numeric));
+            let is_lone = row.filled() == 1 && !is_code && text.chars().any(char::is_alphabetic);
+            let has_headings = !layout.is_native && layout.system.is_none_or(|name| name == "1C");
+            let lacks_unit = layout.cell(row, "unit") == Some("");
+            if is_folder || is_lone || has_headings && lacks_unit && row.filled() == 2 {
+                if has_headings && !layout.has("group") {
+                    self.heading = Some(group(text));
+                }
+                return true;
+            }
+        }
+        // Further images, components or taxes of the product above.
+        let has_price = layout.has("price") || layout.has("handle");
+        !layout.is_native && has_price && all_empty(&["code", "spare_code", "name", "barcodes", "price", "option"])
+    }
+
+    fn draft(&mut self, row: &Row) -> Result<Draft, Mistake> {
+        row.check_width()?;
+        let layout = &self.layout;
+        for (field, at) in &layout.places {
+            require!(row.cell(*at).len() <= CELL_BYTES_MAX, field, "bad-length", max = CELL_BYTES_MAX / 4);
+        }
+        let cell = |field| layout.cell(row, field).unwrap_or_default();
+        let cells = self.columns.iter().map(|(column, at)| (*column, row.cell(*at).to_owned())).collect();
+        let mut draft = Draft { line: row.number(), code: cell("code").to_owned(), cells, ..Draft::default() };
+        if !cell("by_weight").is_empty() {
+            let by_weight = cell::flag(cell("by_weight")).map_err(|bad| bad.within("by_weight", ""))?;
+            match draft.cell_mut("unit") {
+                Some(unit) if by_weight => *unit = "kg".to_owned(),
+                Some(_) => (),
+                None => draft.cells.push(("unit", if by_weight { "kg" } else { "pc" }.to_owned())),
+            }
+        }
+        if self.taxes.iter().any(|(at, _)| !row.cell(*at).is_empty()) {
+            for (at, _) in self.taxes.iter().filter(|(at, _)| !row.cell(*at).is_empty()) {
+                cell::flag(row.cell(*at)).map_err(|bad| bad.within(&layout.columns[*at].name, ""))?;
+            }
+            let rates = self.taxes.iter().filter(|(at, _)| is_yes(row.cell(*at))).map(|(_, rate)| *rate);
+            let rate = rates.reduce(|a, b| a + b).map(|rate| format!("{}%", rate.round_dp(2)));
+            draft.cells.push(("vat", rate.unwrap_or_else(|| "none".to_owned())));
+        }
+        if ["false", "none", "shipping"].iter().any(|word| cell("taxable").eq_ignore_ascii_case(word)) {
+            draft.guesses.push(("vat", "none".to_owned()));
+        }
+        draft.guesses.extend(layout.cell(row, "spare_name").map(|name| ("name", name.to_owned())));
+        draft.guesses.extend(self.heading.clone().map(|heading| ("group", heading)));
+        if let Some(group) = draft.cell_mut("group") {
+            if group.is_empty() && !cell("parent").is_empty() {
+                *group = self.parent_groups.get(&code_from(cell("parent"))).cloned().unwrap_or_default();
+            }
+            if layout.system == Some(WOOCOMMERCE) {
+                // Several categories; a comma within one is escaped.
+                *group = group.replace("\\,", "\n").split(',').next().unwrap_or_default().replace('\n', ",");
+            } else if layout.system == Some(SHOPIFY) {
+                *group = group.rsplit(" > ").next().unwrap_or_default().to_owned();
+            }
+        }
+        self.join_variant(row, &mut draft);
+        Ok(draft)
+    }
+
+    /// A variant takes what its product's first row says, and adds its options to the name.
+    fn join_variant(&mut self, row: &Row, draft: &mut Draft) {
+        let cell = |field| self.layout.cell(row, field).unwrap_or_default();
+        let handle = cell("handle");
+        if !handle.is_empty() && handle != self.product.0 {
+            let is_shared = |column: &str| ["name", "group", "unit", "vat", "gift_card"].contains(&column);
+            self.product = (handle.to_owned(), draft.cells.iter().filter(|cell| is_shared(cell.0)).cloned().collect());
+        }
+        for (column, shared) in self.product.1.iter().filter(|_| !handle.is_empty()) {
+            match draft.cell_mut(column) {
+                Some(own) if own.is_empty() => own.clone_from(shared),
+                Some(_) => (),
+                None => draft.cells.push((column, shared.clone())),
+            }
+        }
+        let options = self.layout.places.iter().filter(|(field, _)| ["option", "variant"].contains(field));
+        let is_real = |option: &&str| !["", "Default Title", "Default", "Regular"].contains(option);
+        let options = options.map(|(_, at)| row.cell(*at)).filter(is_real).collect::<Vec<_>>().join(" / ");
+        if let Some(name) = draft.cell_mut("name").filter(|name| !name.is_empty() && !options.is_empty()) {
+            name.extend([", ", &options]);
+        }
+        // In 1C all variants of a product have its code.
+        if !cell("variant").is_empty() && !draft.code.is_empty() {
+            draft.code = code_from(&format!("{} {options}", draft.code));
+        }
+        draft.spare_code =
+            if handle.is_empty() { code_from(cell("spare_code")) } else { code_from(&format!("{handle} {options}")) };
+    }
+}

@@ -1,0 +1,199 @@
+//! Writes the cells of a draft into an item. A missing column leaves its field alone; an empty cell clears it.
+
+use std::borrow::Cow;
+
+use domain::ids::ItemCode;
+use domain::item::{self, Item};
+use domain::money::{Money, Price};
+use domain::validation::Mistake;
+use domain::vat::VatRate;
+use domain::{barcode, mistake, require};
+use sheets::{Decimals, cell};
+
+use super::drafts::{Draft, percent_in};
+
+/// The open price of an item that came without a price: the till asks for one, and never sells it for nothing.
+const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];
+/// What Square and Loyverse write for a price that is entered at the till.
+const NO_PRICE: [&str; 5] = ["", "variable", "Variable", "переменная", "змінна"];
+
+/// The kind of a note, what it is about, and the cell that caused it.
+pub(super) type Remark = (&'static str, &'static str, String);
+
+/// How the cells of one file are read.
+#[derive(Clone, Copy)]
+pub(super) struct Reading {
+    pub(super) decimals: Decimals,
+    /// For new items that have no rate.
+    pub(super) vat: VatRate,
+    pub(super) is_native: bool,
+    /// Another program wrote the file, with its own idea of a valid barcode.
+    pub(super) is_export: bool,
+}
+
+fn optional<T>(text: &str, read: impl FnOnce(&str) -> Result<T, Mistake>) -> Result<Option<T>, Mistake> {
+    (!text.is_empty()).then(|| read(text)).transpose()
+}
+
+fn whole<T: TryFrom<u32> + Into<u32>>(text: &str, max: T) -> Result<Option<T>, Mistake> {
+    Ok(optional(text, |text| cell::whole(text, max.into()))?.and_then(|number| number.try_into().ok()))
+}
+
+/// A stored text is not tidied when it comes back from an export.
+fn tidied(text: &str, stored: Option<&str>) -> Result<Option<String>, Mistake> {
+    optional(text, |text| if stored == Some(text) { Ok(text.into()) } else { cell::text(text).map(Cow::into_owned) })
+}
+
+/// Returns whether the value differs.
+fn put<T: PartialEq>(field: &mut T, value: T) -> bool {
+    std::mem::replace(field, value) != *field
+}
+
+impl Reading {
+    /// The valid item that the draft makes of `old`, and what was assumed or cleared on the way.
+    pub(super) fn item(self, draft: &Draft, old: Option<&Item>) -> Result<(Item, Vec<Remark>), Mistake> {
+        let blank = || Item::new(ItemCode(draft.code.clone()), String::new(), Money::ZERO, self.vat);
+        let (mut item, mut remarks) = (old.cloned().unwrap_or_else(blank), Vec::new());
+        let is_open = |guess: &&(&str, String)| old.is_none() && draft.cell(guess.0).is_none_or(str::is_empty);
+        let cells = || draft.cells.iter().chain(draft.guesses.iter().filter(is_open));
+        require!(
+            old.is_some() || cells().any(|cell| cell.0 == "name"),
+            "code",
+            "bad-no-item",
+            given = sheets::excerpt(&draft.code)
+        );
+        let (mut has_price, mut has_vat) = (false, false);
+        // The price comes last, since another column may allow its third decimal.
+        for (column, text) in cells().filter(|cell| cell.0 != "price").chain(cells().filter(|cell| cell.0 == "price")) {
+            let is_gap = *column == "price" && NO_PRICE.contains(&text.as_str()) || *column == "vat" && text.is_empty();
+            if is_gap && !self.is_native {
+                remarks.extend(old.map(|_| ("gap", "", String::new())));
+                continue;
+            }
+            require!(!text.is_empty() || !["name", "price", "vat"].contains(column), column, "bad-empty");
+            has_price |= *column == "price";
+            has_vat |= *column == "vat";
+            let differs = self.set(&mut item, column, text, &mut remarks).map_err(|bad| bad.within(column, ""))?;
+            if differs && text.is_empty() {
+                remarks.push(("cleared", *column, String::new()));
+            }
+        }
+        self.set_open_price(&mut item, draft, &mut remarks)?;
+        match old {
+            None if !has_price && item.open_price.is_none() => {
+                item.open_price = Some(UNPRICED);
+                remarks.push(("no-price", "", String::new()));
+            }
+            None if item.price.is_zero() && item.open_price.is_none() => {
+                remarks.push(("zero-price", "", String::new()))
+            }
+            Some(old) if old.price.is_zero() && !item.price.is_zero() && item.open_price == Some(UNPRICED) => {
+                item.open_price = None;
+            }
+            _ => (),
+        }
+        if old.is_none() && !has_vat {
+            remarks.push(("no-vat", "", String::new()));
+        }
+        if old.is_none() && item.group.is_some() && draft.cell("group").is_none() {
+            remarks.push(("heading", "", item.group.clone().unwrap_or_default()));
+        }
+        item::check(&item)?;
+        Ok((item, remarks))
+    }
+
+    /// Returns whether the field has changed. Barcodes and the open price report for themselves.
+    fn set(self, item: &mut Item, column: &str, text: &str, remarks: &mut Vec<Remark>) -> Result<bool, Mistake> {
+        let flag = |default| optional(text, cell::flag).map(|flag| flag.unwrap_or(default));
+        let put_text = |field: &mut Option<String>| tidied(text, field.as_deref()).map(|text| put(field, text));
+        let changed = match column {
+            "name" if text != item.name => Ok(put(&mut item.name, cell::text(text)?.into_owned())),
+            "price" if item.three_decimals => Ok(put(&mut item.price, cell::price(text, self.decimals)?)),
+            "price" => Ok(put(&mut item.price, Price::from(cell::money(text, self.decimals)?))),
+            "vat" => {
+                let named = || cell::vat(&format!("{}%", percent_in(text).filter(|_| self.is_export)?)).ok();
+                Ok(put(&mut item.vat, cell::vat(text).or_else(|bad| named().ok_or(bad))?))
+            }
+            "unit" => optional(text, cell::unit).map(|unit| put(&mut item.unit, unit.unwrap_or_default())),
+            "barcodes" => self.set_barcodes(item, text, remarks).map(|()| false),
+            "plu" => whole(text, u32::MAX).map(|plu| put(&mut item.plu, plu)),
+            "group" => put_text(&mut item.group),
+            "marked" => Ok(put(&mut item.marked, flag(false)?)),
+            "min_age" => Ok(put(&mut item.min_age, whole(text, u8::MAX)?)),
+            "discountable" => Ok(put(&mut item.discountable, flag(true)?)),
+            "no_sale" => {
+                let hours = optional(text, |text| {
+                    let plain = text.replace(['–', '—'], "-").replace(char::is_whitespace, "");
+                    plain.parse().map_err(|_| mistake!("", "bad-times", given = sheets::excerpt(text)))
+                });
+                Ok(put(&mut item.no_sale, hours?))
+            }
+            "deposit" if item.deposit.as_ref().is_none_or(|code| code.0 != text) => {
+                Ok(put(&mut item.deposit, optional(text, |text| Ok(ItemCode(cell::code(text)?.into_owned())))?))
+            }
+            "tare" => optional(text, |text| cell::weight(text, self.decimals)).map(|tare| put(&mut item.tare, tare)),
+            "shelf_life_days" => whole(text, u16::MAX).map(|days| put(&mut item.shelf_life_days, days)),
+            "ingredients" => put_text(&mut item.ingredients),
+            "gift_card" => Ok(put(&mut item.gift_card, flag(false)?)),
+            "buy_back" => Ok(put(&mut item.buy_back, flag(false)?)),
+            "three_decimals" => Ok(put(&mut item.three_decimals, flag(false)?)),
+            _ => Ok(false),
+        };
+        // Other programs have more units, and put a date under "shelf life" or a kind of box under "tare".
+        if changed.is_err() && !self.is_native && ["unit", "tare", "shelf_life_days"].contains(&column) {
+            remarks.push((if column == "unit" { "other-unit" } else { "left-out" }, "", text.to_owned()));
+            return Ok(false);
+        }
+        changed
+    }
+
+    fn set_barcodes(self, item: &mut Item, text: &str, remarks: &mut Vec<Remark>) -> Result<(), Mistake> {
+        if text == item.barcodes.join("|") {
+            return Ok(());
+        }
+        let mut barcodes: Vec<String> = Vec::new();
+        for mut given in optional(text, cell::barcodes)?.unwrap_or_default() {
+            let is_wrong = || barcode::expected_check_digit(&given).is_some() && !barcode::has_check_digit(&given);
+            if self.is_export && (given.len() == 13 && is_wrong() || given.contains(char::is_control)) {
+                remarks.push(("left-out", "", given.escape_debug().to_string()));
+                continue;
+            }
+            let padded = item.barcodes.iter().find(|stored| stored.trim_start_matches('0') == given);
+            if let Some(stored) = padded.filter(|_| !item.barcodes.contains(&given)) {
+                remarks.push(("lost-zeros", "", format!("{given} → {stored}")));
+                given.clone_from(stored);
+            }
+            if !barcodes.contains(&given) {
+                barcodes.push(given);
+            }
+        }
+        if barcodes.is_empty() && !text.is_empty() && self.is_export {
+            return Ok(());
+        }
+        let mut lost = std::mem::replace(&mut item.barcodes, barcodes);
+        lost.retain(|stored| !item.barcodes.contains(stored));
+        if !lost.is_empty() {
+            remarks.push(("cleared", "barcodes", lost.join("|")));
+        }
+        Ok(())
+    }
+
+    fn set_open_price(self, item: &mut Item, draft: &Draft, remarks: &mut Vec<Remark>) -> Result<(), Mistake> {
+        let columns @ [from, to] = ["open_price_from", "open_price_to"];
+        let end = |at: usize| match draft.cell(columns[at]) {
+            Some(text) => {
+                optional(text, |text| cell::money(text, self.decimals)).map_err(|bad| bad.within(columns[at], ""))
+            }
+            None => Ok(item.open_price.map(|range| range[at])),
+        };
+        let range = match (end(0)?, end(1)?) {
+            (Some(_), None) => return Err(mistake!(to, "bad-half-range", other = from)),
+            (None, Some(_)) => return Err(mistake!(from, "bad-half-range", other = to)),
+            (low, high) => low.zip(high).map(<[Money; 2]>::from),
+        };
+        if put(&mut item.open_price, range) && range.is_none() {
+            remarks.push(("cleared", "open_price", String::new()));
+        }
+        Ok(())
+    }
+}

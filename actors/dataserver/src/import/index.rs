@@ -1,0 +1,94 @@
+//! Finds items by barcode, name or code among millions. Only hashes are in memory; the texts are in a temporary file.
+
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, BufWriter, Seek, SeekFrom, Write};
+use std::path::Path;
+
+use domain::validation::check_count;
+
+use super::hash;
+use super::view::{ImportView, LISTED_MAX};
+use crate::requests::PublishError;
+
+/// An entry takes 16 bytes of memory.
+const ENTRIES_MAX: usize = 10_000_000;
+/// Many small lists grow without the peak in memory that copying one large list has.
+const SHARDS: u64 = 64;
+/// How many of the texts with one key are read.
+const TEXTS_MAX: usize = 5;
+
+/// The hash of a key, and the offset of its text in the file.
+type Entry = (u64, u64);
+
+pub(super) struct Index {
+    texts: BufWriter<File>,
+    bytes: u64,
+    count: usize,
+    /// Entries, and how many of them are sorted.
+    shards: Vec<(Vec<Entry>, usize)>,
+}
+
+impl Index {
+    pub(super) fn new(scratch: &Path) -> io::Result<Index> {
+        let texts = BufWriter::new(tempfile::tempfile_in(scratch)?);
+        Ok(Index { texts, bytes: 0, count: 0, shards: vec![(Vec::new(), 0); SHARDS as usize] })
+    }
+
+    /// Add a text of one line, given in parts. It is found after the next `sort`. No entry may follow a `find`.
+    pub(super) fn add(&mut self, key: &str, text: &[&str]) -> Result<(), PublishError> {
+        self.count += 1;
+        check_count("barcodes", self.count, ENTRIES_MAX)?;
+        let key = hash(key);
+        self.shards[(key % SHARDS) as usize].0.push((key, self.bytes));
+        for part in text.iter().chain(&["\n"]) {
+            self.texts.write_all(part.as_bytes())?;
+            self.bytes += part.len() as u64;
+        }
+        Ok(())
+    }
+
+    pub(super) fn sort(&mut self) -> io::Result<()> {
+        for (entries, sorted) in &mut self.shards {
+            entries.sort_unstable();
+            *sorted = entries.len();
+        }
+        self.texts.flush()
+    }
+
+    fn entries(&self, key: &str) -> &[Entry] {
+        let key = hash(key);
+        let (entries, sorted) = &self.shards[(key % SHARDS) as usize];
+        let from = &entries[entries[..*sorted].partition_point(|entry| entry.0 < key)..*sorted];
+        &from[..from.iter().take(TEXTS_MAX).take_while(|entry| entry.0 == key).count()]
+    }
+
+    pub(super) fn has(&self, key: &str) -> bool {
+        !self.entries(key).is_empty()
+    }
+
+    pub(super) fn find(&self, key: &str) -> io::Result<Vec<String>> {
+        self.read(self.entries(key))
+    }
+
+    fn read(&self, entries: &[Entry]) -> io::Result<Vec<String>> {
+        let text = |(_, offset): &Entry| {
+            let mut reader = BufReader::with_capacity(128, self.texts.get_ref());
+            reader.seek(SeekFrom::Start(*offset))?;
+            reader.lines().next().unwrap_or_else(|| Err(io::ErrorKind::UnexpectedEof.into()))
+        };
+        entries.iter().take(TEXTS_MAX).map(text).collect()
+    }
+
+    /// Note every key that has several texts, in the order in which they were added.
+    pub(super) fn report(mut self, kind: &'static str, view: &mut ImportView) -> io::Result<()> {
+        self.sort()?;
+        let groups = self.shards.iter().flat_map(|(entries, _)| entries.chunk_by(|a, b| a.0 == b.0));
+        let mut shared: Vec<&[Entry]> = groups.filter(|group| group.len() > 1).collect();
+        shared.sort_unstable_by_key(|group| group[0].1);
+        for (place, group) in shared.into_iter().enumerate() {
+            let texts = if place < LISTED_MAX { self.read(group)? } else { Vec::new() };
+            view.note(kind, "", texts.join(", "));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,291 @@
+//! Compares a file of items with the catalogue: which item each row means, what changes, and what clashes.
+
+use std::collections::hash_map::{Entry, HashMap};
+use std::path::Path;
+
+use domain::item::{Item, search_form};
+use domain::validation::{Mistake, check_count};
+use domain::vat::VatRate;
+use domain::{barcode, mistake};
+use messages::codec::{from_body, to_body};
+use messages::v1::catalogue::ITEMS;
+use sea_orm::DatabaseConnection;
+use sheets::{Sheet, cell};
+use tokio::sync::watch;
+
+use super::drafts::{Batch, Draft, Drafts, code_from};
+use super::fields::Reading;
+use super::index::Index;
+use super::layout::{Layout, ODOO};
+use super::plan::{Edit, Plan};
+use super::view::ImportView;
+use super::{hash, in_background};
+use crate::browse::Scan;
+use crate::requests::PublishError;
+use crate::{rows, rules};
+
+/// Items of one file. Each takes about 80 bytes of memory during the check.
+const ITEMS_MAX: usize = 5_000_000;
+/// Items that are told apart by a number after their code.
+const NAMESAKES_MAX: usize = 20;
+
+/// A file, and what its check works with.
+pub(crate) struct Check<'a> {
+    pub(crate) db: &'a DatabaseConnection,
+    pub(crate) scratch: &'a Path,
+    pub(crate) layout: &'a Layout,
+    pub(crate) view: &'a mut ImportView,
+    pub(crate) progress: &'a watch::Sender<ImportView>,
+    pub(crate) plan: &'a mut Plan,
+}
+
+struct Comparison<'a> {
+    check: Check<'a>,
+    reading: Reading,
+    /// The line and a hash of the cells of each code so far, by the code's hash.
+    seen: HashMap<u64, (u32, u32)>,
+    /// The catalogue's codes by barcode and by name, read when a row without a code first needs them.
+    finders: HashMap<&'static str, Index>,
+    barcodes: Index,
+    codes: Index,
+    /// The file brings a code, barcode or PLU that may clash with items outside it.
+    has_new_keys: bool,
+}
+
+/// Fill the plan and the report. `vat` is the rate for new items without one.
+pub(crate) async fn check(check: Check<'_>, sheet: Sheet, vat: Option<&str>) -> Result<(), PublishError> {
+    let (db, layout) = (check.db, check.layout);
+    let sample = Scan::default().next(db).await?.unwrap_or_default();
+    let is_empty = sample.is_empty();
+    let vat = vat.map_or_else(|| Ok(commonest_vat(sample)), cell::vat).map_err(|bad| bad.within("vat", ""))?;
+    let reading =
+        Reading { decimals: sheet.decimals(), vat, is_native: layout.is_native, is_export: layout.system.is_some() };
+    let (barcodes, codes) = (Index::new(check.scratch)?, Index::new(check.scratch)?);
+    let (seen, finders) = Default::default();
+    let mut comparison = Comparison { check, reading, seen, finders, barcodes, codes, has_new_keys: false };
+    for column in layout.columns.iter().filter(|column| column.field == Some("tax")) {
+        comparison.check.view.note("taxes", "", &column.name);
+    }
+    let read = |mut drafts: Drafts| in_background(move || Ok((drafts.next_batch()?, drafts)));
+    let mut next = Some(read(Drafts::new(sheet, layout.clone())));
+    while let Some(reading) = next.take() {
+        let (batch, drafts) = reading.await?;
+        next = (!batch.is_last).then(|| read(drafts));
+        comparison.batch(batch, is_empty).await?;
+        tokio::task::yield_now().await;
+    }
+    comparison.finish().await
+}
+
+fn commonest_vat(items: Vec<Item>) -> VatRate {
+    let mut rates: Vec<VatRate> = items.iter().map(|item| item.vat).collect();
+    rates.sort_unstable();
+    rates.chunk_by(PartialEq::eq).max_by_key(|same| same.len()).map_or(VatRate::None, |same| same[0])
+}
+
+/// The same for codes that differ only in leading zeros, case, punctuation, or Cyrillic letters that look Latin.
+fn look_of(code: &str) -> String {
+    let twin = |c: char| "авекмнорстухі".chars().zip("abekmhopctyxi".chars()).find(|pair| pair.0 == c);
+    let letters = code.chars().filter(|c| c.is_alphanumeric()).skip_while(|c| *c == '0').flat_map(char::to_lowercase);
+    letters.map(|c| if c.is_ascii() { c } else { twin(c).map_or(c, |pair| pair.1) }).collect()
+}
+
+/// The numbers by which a till finds the item: each as a key, and as written.
+fn numbers_of(item: &Item) -> Vec<(String, String)> {
+    let code = Some(&item.code.0).filter(|code| code.bytes().all(|byte| byte.is_ascii_digit()));
+    let texts = item.barcodes.iter().chain(code).cloned().chain(item.plu.map(|plu| plu.to_string()));
+    let mut numbers: Vec<_> = texts.map(|text| (barcode::key(&text), text)).collect();
+    numbers.sort_unstable();
+    numbers.dedup_by(|a, b| a.0 == b.0);
+    numbers
+}
+
+impl Comparison<'_> {
+    async fn batch(&mut self, batch: Batch, catalogue_is_empty: bool) -> Result<(), PublishError> {
+        for (kind, line) in batch.skipped {
+            self.check.view.note(kind, "", line);
+        }
+        // A stored code is taken as it is, even if it looks like a spreadsheet's damage.
+        let codes = batch.drafts.iter().map(|draft| draft.code.as_str());
+        let odd = codes.filter(|code| !code.contains('\0') && !cell::code(code).is_ok_and(|clean| clean == *code));
+        let stored = rows::live(self.check.db, ITEMS, odd).await?;
+        let mut drafts = Vec::with_capacity(batch.drafts.len());
+        for mut draft in batch.drafts {
+            if draft.mistake.is_none() && !stored.contains_key(&draft.code) {
+                draft.mistake = self.identify(&mut draft).await?.err();
+            }
+            if draft.mistake.is_some() || !self.is_repeated(&mut draft) {
+                drafts.push(draft);
+            }
+        }
+        check_count("row", self.seen.len(), ITEMS_MAX)?;
+        let wanted = drafts.iter().filter(|draft| !catalogue_is_empty && draft.mistake.is_none());
+        let codes = wanted.map(|draft| draft.code.as_str()).filter(|code| !code.contains('\0'));
+        let mut olds = rows::live(self.check.db, ITEMS, codes).await?;
+        let mut edits = Vec::new();
+        for draft in drafts {
+            self.check.view.rows += 1;
+            match draft.mistake {
+                Some(mistake) => self.check.view.refuse(draft.line, mistake),
+                None => edits.extend(self.compare(olds.remove(&draft.code), draft)?),
+            }
+        }
+        self.check.view.bytes_done = batch.bytes_done;
+        self.check.progress.send_modify(|view| (view.rows, view.bytes_done) = (self.check.view.rows, batch.bytes_done));
+        Ok(self.check.plan.push(&edits)?)
+    }
+
+    /// Give the draft its code. Without one, its barcode or else its name finds the item or becomes the code.
+    async fn identify(&mut self, draft: &mut Draft) -> Result<Result<(), Mistake>, PublishError> {
+        if !draft.code.is_empty() {
+            let clean = cell::code(&draft.code).map(|code| code.into_owned());
+            return Ok(clean.map(|code| draft.code = code).map_err(|bad| bad.within("code", "")));
+        }
+        let mut made = std::mem::take(&mut draft.spare_code);
+        if made.is_empty() && !self.reading.is_native {
+            let (field, texts) = match draft.cell("barcodes").filter(|text| !text.is_empty()) {
+                Some(text) => ("barcodes", cell::barcodes(text)),
+                None => ("name", cell::text(draft.cell("name").unwrap_or_default()).map(|name| vec![name.into()])),
+            };
+            let texts = match texts {
+                Ok(texts) => texts,
+                Err(bad) => return Ok(Err(bad.within(field, ""))),
+            };
+            let mut codes = self.find(field, &texts).await?;
+            made = texts.first().map(|text| code_from(text)).unwrap_or_default();
+            // Among namesakes, the export means the item that it has made before.
+            if self.reading.is_export && codes.contains(&made) {
+                codes.retain(|code| *code == made);
+            }
+            if codes.len() > 1 {
+                return Ok(Err(mistake!(
+                    field,
+                    "bad-several-items",
+                    given = texts.join("|"),
+                    codes = codes.join(", ")
+                )));
+            }
+            // The cell only points to a stored item, which keeps its other barcodes.
+            draft.guesses.extend(draft.cells.extract_if(.., |(column, _)| [field, "barcodes"].contains(column)));
+            if let Some(code) = codes.pop() {
+                draft.code = code;
+                return Ok(Ok(()));
+            }
+        }
+        if made.is_empty() {
+            return Ok(Err(mistake!("code", "bad-empty")));
+        }
+        if self.check.layout.has("name") || self.check.layout.has("spare_name") {
+            self.check.view.note("no-code", "", &made);
+        }
+        draft.code = made;
+        Ok(Ok(()))
+    }
+
+    /// The codes of the stored items that have one of these barcodes or names.
+    async fn find(&mut self, field: &'static str, texts: &[String]) -> Result<Vec<String>, PublishError> {
+        let key = if field == "name" { search_form } else { barcode::key };
+        if !self.finders.contains_key(field) {
+            let (mut index, mut scan) = (Index::new(self.check.scratch)?, Scan::default());
+            while let Some(items) = scan.next(self.check.db).await? {
+                for item in &items {
+                    let texts = if field == "name" { std::slice::from_ref(&item.name) } else { &item.barcodes };
+                    texts.iter().try_for_each(|text| index.add(&key(text), &[&item.code.0]))?;
+                }
+            }
+            index.sort()?;
+            self.finders.insert(field, index);
+        }
+        let mut codes = Vec::new();
+        for text in texts {
+            codes.extend(self.finders[field].find(&key(text))?);
+        }
+        codes.sort_unstable();
+        codes.dedup();
+        Ok(codes)
+    }
+
+    /// Whether an earlier row says exactly the same. One that says something else about the code is a mistake.
+    fn is_repeated(&mut self, draft: &mut Draft) -> bool {
+        let cells = hash(&draft.cells) as u32;
+        let is_free = |code: &String| self.seen.get(&hash(code)).is_none_or(|first| first.1 == cells);
+        // Odoo lets products share a reference or a name, and exports no ID unless asked to.
+        if self.check.layout.system == Some(ODOO) && draft.spare_code.is_empty() && !is_free(&draft.code) {
+            let mut numbered = (2..=NAMESAKES_MAX).map(|number| code_from(&format!("{} #{number}", draft.code)));
+            draft.spare_code = numbered.find(is_free).unwrap_or_default();
+        }
+        match self.seen.entry(hash(&draft.code)) {
+            Entry::Vacant(free) => drop(free.insert((draft.line as u32, cells))),
+            Entry::Occupied(first) if first.get().1 == cells => {
+                self.check.view.note("repeated", "", draft.line);
+                return true;
+            }
+            // Web shops let variants share a SKU.
+            Entry::Occupied(_) if !draft.spare_code.is_empty() => {
+                self.check.view.note("code-taken", "", format_args!("{} → {}", draft.code, draft.spare_code));
+                draft.code = std::mem::take(&mut draft.spare_code);
+                return self.is_repeated(draft);
+            }
+            Entry::Occupied(first) => {
+                draft.mistake = Some(mistake!("code", "bad-code-twice", given = draft.code, line = first.get().0));
+            }
+        }
+        false
+    }
+
+    fn compare(&mut self, before: Option<Vec<u8>>, draft: Draft) -> Result<Option<Edit>, PublishError> {
+        let (view, code) = (&mut *self.check.view, draft.code.as_str());
+        let old: Option<Item> = before.as_deref().map(from_body).transpose()?;
+        let (item, remarks) = match self.reading.item(&draft, old.as_ref()) {
+            Ok(made) => made,
+            Err(mistake) => {
+                view.refuse(draft.line, mistake);
+                return Ok(None);
+            }
+        };
+        for (kind, about, cell) in remarks {
+            let about = if kind == "no-vat" { &self.reading.vat.to_string() } else { about };
+            view.note(kind, about, format_args!("{code}{}{cell}", if cell.is_empty() { "" } else { ": " }));
+        }
+        self.index(&item, |_, _| true)?;
+        let view = &mut *self.check.view;
+        if old.as_ref() == Some(&item) {
+            view.unchanged += 1;
+            return Ok(None);
+        }
+        if let Some(old) = old.as_ref().filter(|old| rules::price_jumps(old.price, item.price)) {
+            view.note("price-jump", "", format_args!("{code} {:.60}: {} → {}", item.name, old.price, item.price));
+        }
+        self.has_new_keys |= old.as_ref().is_none_or(|old| (&old.barcodes, old.plu) != (&item.barcodes, item.plu));
+        view.change(draft.line, code, old.as_ref(), &item);
+        Ok(Some(Edit { key: draft.code, before: before.map(Into::into), after: Some(to_body(&item).into()) }))
+    }
+
+    fn index(&mut self, item: &Item, wanted: impl Fn(&Index, &str) -> bool) -> Result<(), PublishError> {
+        let (code, look) = (&item.code.0, look_of(&item.code.0));
+        if wanted(&self.codes, &look) {
+            self.codes.add(&look, &[code])?;
+        }
+        for (key, number) in numbers_of(item) {
+            if wanted(&self.barcodes, &key) {
+                self.barcodes.add(&key, &[code, " (", &number, ")"])?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Report the clashes that the file's items will have, among themselves and with the rest of the catalogue.
+    async fn finish(mut self) -> Result<(), PublishError> {
+        let (db, matched) = (self.check.db, self.check.view.updated + self.check.view.unchanged);
+        if self.has_new_keys && rows::count(db, ITEMS).await? > matched {
+            self.barcodes.sort()?;
+            self.codes.sort()?;
+            let mut scan = Scan::default();
+            while let Some(others) = scan.next_where(db, |code| !self.seen.contains_key(&hash(code))).await? {
+                others.iter().try_for_each(|item| self.index(item, Index::has))?;
+            }
+        }
+        self.barcodes.report("shared-barcode", self.check.view)?;
+        Ok(self.codes.report("similar-code", self.check.view)?)
+    }
+}

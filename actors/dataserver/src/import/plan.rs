@@ -1,0 +1,102 @@
+//! The edits that an import makes, in compressed blocks on disk, and how an edit is merged with later changes.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::fs::File;
+use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::path::Path;
+
+use bytes::Bytes;
+use messages::codec::{BodyError, from_body, to_body};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// The bodies of a dataset row before and after; `None` if there is no such row. Stored by position.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Edit {
+    pub(crate) key: String,
+    pub(crate) before: Option<Bytes>,
+    pub(crate) after: Option<Bytes>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Plan {
+    /// The dataset's version before the comparison. While it holds, the edits need no merge.
+    pub(crate) version: u64,
+    file: File,
+    /// Offset and length of each block, in bytes.
+    blocks: VecDeque<(u64, usize)>,
+}
+
+impl Plan {
+    pub(crate) fn new(scratch: &Path, version: u64) -> io::Result<Plan> {
+        Ok(Plan { version, file: tempfile::tempfile_in(scratch)?, blocks: VecDeque::new() })
+    }
+
+    pub(super) fn push(&mut self, edits: &[Edit]) -> io::Result<()> {
+        if edits.is_empty() {
+            return Ok(());
+        }
+        let packed = pack(edits)?;
+        self.blocks.push_back((self.file.seek(SeekFrom::End(0))?, packed.len()));
+        self.file.write_all(&packed)
+    }
+
+    /// The oldest block, still packed.
+    pub(crate) fn pop(&mut self) -> io::Result<Option<Vec<u8>>> {
+        let Some((offset, length)) = self.blocks.pop_front() else { return Ok(None) };
+        let mut packed = vec![0; length];
+        self.file.seek(SeekFrom::Start(offset))?;
+        self.file.read_exact(&mut packed)?;
+        Ok(Some(packed))
+    }
+}
+
+pub(crate) fn pack(edits: &[Edit]) -> io::Result<Vec<u8>> {
+    zstd::bulk::compress(&rmp_serde::to_vec(edits).map_err(io::Error::other)?, 1)
+}
+
+pub(crate) fn unpack(packed: &[u8]) -> io::Result<Vec<Edit>> {
+    rmp_serde::from_slice(&zstd::decode_all(packed)?).map_err(io::Error::other)
+}
+
+/// The fields that either of two JSON objects has.
+pub(super) fn field_names(objects: [&Value; 2]) -> BTreeSet<&str> {
+    objects.into_iter().filter_map(Value::as_object).flat_map(|object| object.keys().map(String::as_str)).collect()
+}
+
+impl Edit {
+    /// The body that the edit makes of `current`, and whether a later change was kept in place of the edit's (DS-6).
+    /// `comparable` drops what nobody edits; a merged row that is not `valid` leaves `current` alone.
+    pub(crate) fn merge<T: Serialize + DeserializeOwned + PartialEq>(
+        &self,
+        current: Option<&[u8]>,
+        comparable: impl Fn(T) -> T,
+        valid: impl Fn(&T) -> bool,
+    ) -> Result<(Option<Vec<u8>>, bool), BodyError> {
+        let decode = |body: Option<&[u8]>| body.map(|body| from_body(body).map(&comparable)).transpose();
+        if current == self.before.as_deref() || decode(current)? == decode(self.before.as_deref())? {
+            return Ok((self.after.as_deref().map(Vec::from), false));
+        }
+        let (before, after) = (json!(decode(self.before.as_deref())?), json!(decode(self.after.as_deref())?));
+        let mut merged = json!(decode(current)?);
+        if [&before, &after, &merged].iter().any(|row| row.is_null()) {
+            return Ok((current.map(Vec::from), merged != after));
+        }
+        let mut is_kept = false;
+        for name in field_names([&before, &after]).into_iter().filter(|name| before[name] != after[name]) {
+            if merged[name] == before[name] {
+                merged[name] = after[name].clone();
+            }
+            is_kept |= merged[name] != after[name];
+        }
+        // A field that is left out at its default has become null.
+        if let Some(fields) = merged.as_object_mut() {
+            fields.retain(|_, value| !value.is_null());
+        }
+        Ok(match serde_json::from_value::<T>(merged).ok().filter(valid) {
+            Some(merged) => (Some(to_body(&merged)), is_kept),
+            None => (current.map(Vec::from), true),
+        })
+    }
+}

@@ -1,0 +1,217 @@
+//! The report of an import: its progress, what it changes, and what it assumed. Page, REST and command show the same.
+
+use std::fmt::Display;
+
+use domain::validation::Mistake;
+use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
+use web::texts::Words;
+
+use crate::invalid::{Invalid, english};
+use crate::requests::{ImportOptions, Subject};
+
+/// How many bad rows, new rows, changed rows and cases of each warning are listed; the rest are only counted.
+pub(super) const LISTED_MAX: usize = 100;
+/// Examples listed for each assumption.
+const EXAMPLES_MAX: usize = 5;
+/// Notes about the data rather than about how the file was read.
+const WARNINGS: [&str; 6] = ["cleared", "price-jump", "zero-price", "shared-barcode", "similar-code", "kept"];
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct ImportView {
+    /// Names this import when it is applied or undone.
+    pub id: String,
+    pub subject: Subject,
+    pub name: String,
+    pub phase: ImportPhase,
+    /// The format, with the encoding and separator or the worksheet.
+    pub source: String,
+    /// The program whose export was recognised.
+    pub system: Option<&'static str>,
+    pub columns: Vec<ColumnView>,
+    /// Rows read, without those that were skipped.
+    pub rows: u64,
+    pub bytes_done: u64,
+    pub bytes_total: u64,
+    /// What the check found: rows that are not stored yet, and stored rows that differ.
+    pub new: u64,
+    pub updated: u64,
+    pub unchanged: u64,
+    /// Rows published so far, new ones included.
+    pub changed: u64,
+    /// The first of the new and of the updated rows.
+    pub changes: Vec<RowChange>,
+    pub notes: Vec<Note>,
+    pub bad_rows: u64,
+    /// The first of the bad rows, as `file:line column: why`.
+    pub bad: Vec<Invalid>,
+    pub failure: Option<Invalid>,
+    /// Set while the file is kept and can be checked again.
+    #[serde(skip)]
+    pub options: Option<ImportOptions>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ImportPhase {
+    /// No import has run since the node started, or its preview was dropped.
+    #[default]
+    None,
+    Checking,
+    /// Checked, and waiting to be applied.
+    Previewed,
+    Applying,
+    /// Published.
+    Done,
+    /// Bad rows; nothing was published.
+    Refused,
+    /// The file or the database failed; what was published before stays.
+    Failed,
+    Undoing,
+    Undone,
+}
+
+impl ImportPhase {
+    pub fn is_running(self) -> bool {
+        matches!(self, ImportPhase::Checking | ImportPhase::Applying | ImportPhase::Undoing)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct ColumnView {
+    /// As in the header; `#3` for a third column that has no name of its own.
+    pub name: String,
+    /// `None` if the column is ignored.
+    pub field: Option<&'static str>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct RowChange {
+    pub line: u64,
+    pub code: String,
+    pub name: String,
+    pub is_new: bool,
+    pub fields: Vec<FieldChange>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct FieldChange {
+    pub field: String,
+    pub old: String,
+    pub new: String,
+}
+
+/// A warning or an assumption, explained by the text `import-note-KIND`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Note {
+    pub kind: &'static str,
+    /// The field or value that the text names.
+    pub about: String,
+    pub count: u64,
+    pub examples: Vec<String>,
+}
+
+impl Note {
+    pub fn is_warning(&self) -> bool {
+        WARNINGS.contains(&self.kind)
+    }
+
+    pub fn said(&self, words: &Words) -> String {
+        let about = match (self.kind, self.about.as_str()) {
+            ("cleared", field) => label(words, field),
+            ("no-vat", "none") => words.say("none"),
+            ("no-vat", rate) => words.number(rate) + " %",
+            (_, other) => other.to_owned(),
+        };
+        let args = [("about", about.into()), ("count", words.count(self.count).into())];
+        words.with(&format!("import-note-{}", self.kind), args)
+    }
+}
+
+impl Serialize for Note {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let Note { kind, about, count, examples } = self;
+        let text = self.said(&english());
+        json!({ "kind": kind, "about": about, "count": count, "examples": examples, "text": text }).serialize(to)
+    }
+}
+
+/// The label of a field as forms show it.
+pub(crate) fn label(words: &Words, field: &str) -> String {
+    let find = |form| words.find(&format!("{form}-{field}").replace('_', "-"));
+    ["import-field", "item", "person"].into_iter().find_map(find).unwrap_or_else(|| field.to_owned())
+}
+
+/// A JSON value as the text of a cell.
+pub(crate) fn plain(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::Bool(is_so) => if *is_so { "yes" } else { "no" }.to_owned(),
+        Value::String(text) => text.clone(),
+        Value::Array(values) => values.iter().map(plain).collect::<Vec<_>>().join("|"),
+        other => other.to_string(),
+    }
+}
+
+impl ImportView {
+    /// Count one case of a note. `example` is formatted only if it is listed.
+    pub(crate) fn note(&mut self, kind: &'static str, about: &str, example: impl Display) {
+        let at = self.notes.iter().position(|note| note.kind == kind && note.about == about).unwrap_or_else(|| {
+            self.notes.push(Note { kind, about: about.to_owned(), count: 0, examples: Vec::new() });
+            self.notes.len() - 1
+        });
+        let note = &mut self.notes[at];
+        note.count += 1;
+        if note.examples.len() < if note.is_warning() { LISTED_MAX } else { EXAMPLES_MAX } {
+            note.examples.push(format!("{:.200}", example.to_string()));
+        }
+    }
+
+    pub(super) fn refuse(&mut self, line: u64, mistake: Mistake) {
+        self.bad_rows += 1;
+        if self.bad.len() < LISTED_MAX {
+            self.bad.push(Invalid::Row { file: self.name.clone(), line, mistake });
+        }
+    }
+
+    /// Count a new or updated row, and list its fields if it is among the first.
+    pub(super) fn change<T: Serialize>(&mut self, line: u64, code: &str, old: Option<&T>, new: &T) {
+        let is_new = old.is_none();
+        let count = if is_new { &mut self.new } else { &mut self.updated };
+        *count += 1;
+        if *count > LISTED_MAX as u64 {
+            return;
+        }
+        let (old, new) = (json!(old), json!(new));
+        let is_shown = |name: &&str| match *name {
+            "code" | "number" | "name" => !is_new,
+            "discountable" if is_new => new[name] == false,
+            _ => !is_new || new[name] != false,
+        };
+        let fields = super::plan::field_names([&old, &new]).into_iter().filter(is_shown).filter_map(|name| {
+            let texts = [&old[name], &new[name]].map(plain);
+            let differs = texts[0] != texts[1];
+            let secret = name.strip_suffix("_hash");
+            let [old, new] = texts.map(|text| if secret.is_some() && !text.is_empty() { "••••".into() } else { text });
+            differs.then(|| FieldChange { field: secret.unwrap_or(name).to_owned(), old, new })
+        });
+        let name = plain(&new["name"]);
+        self.changes.push(RowChange { line, code: code.to_owned(), name, is_new, fields: fields.collect() });
+    }
+
+    /// How the file was read, as labels and values.
+    pub(crate) fn facts(&self, words: &Words) -> Vec<(String, String)> {
+        let used = self.columns.iter().filter_map(|column| match column.field? {
+            field if field == column.name => Some(field.to_owned()),
+            field => Some(format!("{} → {}", column.name, label(words, field))),
+        });
+        let ignored = self.columns.iter().filter(|column| column.field.is_none()).map(|column| column.name.as_str());
+        let facts = [
+            (words.say("import-source"), self.source.clone()),
+            (words.say("import-system"), self.system.unwrap_or_default().to_owned()),
+            (words.say("import-used"), used.collect::<Vec<_>>().join("; ")),
+            (words.say("import-ignored"), ignored.collect::<Vec<_>>().join("; ")),
+        ];
+        facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
+    }
+}

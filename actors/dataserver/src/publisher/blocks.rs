@@ -1,0 +1,130 @@
+//! Writes one block of an import or of its undoing, in one transaction with the record that undo needs (DS-6).
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use actix::Message;
+use chrono::{DateTime, FixedOffset};
+use domain::{item, mistake};
+use link::datasets;
+use messages::codec::{BodyError, from_body};
+use messages::v1::catalogue::{ITEMS, Item, OPERATORS, Operator};
+use runtime::actor::{Handle, Scope};
+use sea_orm::DatabaseTransaction;
+
+use super::CataloguePublisher;
+use crate::import::history::BlockId;
+use crate::import::plan::{self, Edit};
+use crate::invalid::Invalid;
+use crate::items::PutItem;
+use crate::requests::{PublishError, Published};
+use crate::rows::{self, Row, Written};
+
+pub(super) enum Direction {
+    /// The edits as the plan holds them, and the dataset version at which they need no merge.
+    Apply {
+        packed: Vec<u8>,
+        version: u64,
+    },
+    Undo,
+}
+
+pub(super) struct Block {
+    pub(super) id: BlockId,
+    pub(super) edits: Vec<Edit>,
+    pub(super) direction: Direction,
+}
+
+/// Write a block. Sender: the publisher's own task. Answer: what changed, and the keys whose later edits were kept.
+/// Repeat: no.
+#[derive(Clone, derive_more::Debug, Message)]
+#[debug("WriteBlock({:?})", _0.id)]
+#[rtype(result = "Result<(Published, Vec<String>), PublishError>")]
+pub(super) struct WriteBlock(pub(super) Arc<Block>);
+
+/// The item `new` with the price history that follows from `old` (DS-5).
+pub(super) fn with_history(new: &[u8], old: &[u8], now: DateTime<FixedOffset>) -> Result<Vec<u8>, BodyError> {
+    Ok(PutItem { item: from_body(new)?, now }.body(Some(old)))
+}
+
+impl Handle<WriteBlock> for CataloguePublisher {
+    async fn handle(&mut self, block: WriteBlock, _: &Scope<Self>) -> Result<(Published, Vec<String>), PublishError> {
+        let Block { id, edits, direction } = &*block.0;
+        let transaction = self.ports.database.begin().await?;
+        rows::hold(&transaction, id.dataset).await?;
+        let current = datasets::version(&transaction, id.dataset).await?;
+        let mut kept = Vec::new();
+        let merged;
+        let edits = match direction {
+            Direction::Apply { packed, version } if *version == current => {
+                id.store(&transaction, packed).await?;
+                edits
+            }
+            Direction::Apply { .. } => {
+                merged = self.merge(&transaction, id.dataset, edits, &mut kept).await?;
+                id.store(&transaction, &plan::pack(&merged)?).await?;
+                &merged
+            }
+            Direction::Undo => {
+                merged = self.merge(&transaction, id.dataset, edits, &mut kept).await?;
+                id.delete(&transaction).await?;
+                &merged
+            }
+        };
+        let put = edits.iter().filter_map(|edit| Some((edit.key.clone(), edit.after.as_ref()?.to_vec())));
+        datasets::put(&transaction, id.dataset, put.collect()).await?;
+        let gone: Vec<String> = edits.iter().filter(|edit| edit.after.is_none()).map(|edit| edit.key.clone()).collect();
+        let (added, removed) = (edits.iter().filter(|edit| edit.before.is_none()).count() as u64, gone.len() as u64);
+        let version = datasets::remove(&transaction, id.dataset, gone).await?;
+        if id.dataset == OPERATORS {
+            require_own_cards(&transaction).await?;
+        }
+        transaction.commit().await?;
+        let published = Published { version, changed: edits.len() as u64, unchanged: 0 };
+        Ok((self.committed(id.dataset, Written { published, added, removed }), kept))
+    }
+}
+
+impl CataloguePublisher {
+    /// What is left of `edits` on the rows as they are now.
+    async fn merge(
+        &self,
+        transaction: &DatabaseTransaction,
+        dataset: &str,
+        edits: &[Edit],
+        kept: &mut Vec<String>,
+    ) -> Result<Vec<Edit>, PublishError> {
+        let mut stored = rows::live(transaction, dataset, edits.iter().map(|edit| edit.key.as_str())).await?;
+        let (mut merged, now) = (Vec::new(), self.ports.clock.now());
+        for edit in edits {
+            let before = stored.remove(&edit.key);
+            let (mut after, is_kept) = if dataset == ITEMS {
+                let comparable = |item| Item { past_prices: Vec::new(), ..item };
+                edit.merge(before.as_deref(), comparable, |item| item::check(item).is_ok())?
+            } else {
+                edit.merge::<Operator>(before.as_deref(), |operator| operator, |_| true)?
+            };
+            if let (ITEMS, Some(new), Some(old)) = (dataset, &mut after, &before) {
+                *new = with_history(new, old, now)?;
+            }
+            kept.extend(is_kept.then(|| edit.key.clone()));
+            if after != before {
+                let (before, after) = (before.map(Into::into), after.map(Into::into));
+                merged.push(Edit { key: edit.key.clone(), before, after });
+            }
+        }
+        Ok(merged)
+    }
+}
+
+/// A card may have gone to somebody else since the preview or the import.
+async fn require_own_cards(transaction: &DatabaseTransaction) -> Result<(), PublishError> {
+    let mut holders = HashMap::new();
+    for body in rows::all(transaction, OPERATORS).await? {
+        let Operator { number, card_hash, .. } = from_body(&body)?;
+        if let Some(holder) = card_hash.and_then(|card| holders.insert(card, number.clone())) {
+            return Err(Invalid::Operator(number, mistake!("card", "bad-card-taken", other = holder)).into());
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,262 @@
+//! The steps of an import. Each runs as a task beside the publisher, which only writes the blocks (DS-3).
+
+use std::cell::RefCell;
+use std::fs::File;
+use std::path::PathBuf;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+
+use domain::mistake;
+use link::datasets;
+use runtime::actor::{Handle, Scope};
+use runtime::reference::{ActorRef, SendError};
+use sheets::Sheet;
+use tokio::sync::oneshot;
+use uuid::Uuid;
+
+use super::blocks::{Block, Direction, WriteBlock, with_history};
+use super::{CataloguePublisher, ITEMS, PublisherPorts};
+use crate::import::history::{self, BlockId};
+use crate::import::items::{self, Check};
+use crate::import::layout::{self, Layout, Mapping};
+use crate::import::plan::{self, Edit, Plan};
+use crate::import::{cashiers, in_background};
+use crate::invalid::Invalid;
+use crate::requests::{Import, ImportOptions, ImportPhase, ImportView, PublishError, Step};
+
+/// A preview holds its file, which may be large or list PINs, no longer than this.
+const PREVIEW_KEPT: Duration = Duration::from_secs(60 * 60);
+/// How long a block may wait for the publisher and the database.
+const BLOCK_DEADLINE: Duration = Duration::from_secs(120);
+/// Retry delay when the publisher's mailbox is full.
+const BLOCK_RETRY: Duration = Duration::from_millis(50);
+
+/// The preview that waits for a decision, shared with the task that makes it.
+pub(super) type Waiting = Rc<RefCell<Option<Preview>>>;
+
+#[derive(Debug)]
+pub(super) struct Preview {
+    upload: Upload,
+    /// `None` if the file was refused.
+    checked: Option<(Plan, Mapping)>,
+    /// Dropping it ends the task that waits for the preview to expire.
+    _alive: oneshot::Sender<()>,
+}
+
+#[derive(Clone, Debug)]
+struct Upload {
+    file: Arc<File>,
+    scratch: PathBuf,
+    options: ImportOptions,
+}
+
+enum Work {
+    Check(Upload, Box<Result<(Sheet, Layout), PublishError>>),
+    Apply(Plan, Mapping),
+    Undo(BlockId),
+    Nothing,
+}
+
+struct Job {
+    ports: PublisherPorts,
+    publisher: ActorRef<WriteBlock>,
+    view: ImportView,
+}
+
+impl Handle<Import> for CataloguePublisher {
+    async fn handle(
+        &mut self,
+        Import { subject, id, step }: Import,
+        scope: &Scope<Self>,
+    ) -> Result<oneshot::Receiver<ImportView>, PublishError> {
+        let shown = self.ports.imports.borrow().clone();
+        if shown.phase.is_running() {
+            return Err(PublishError::Busy(shown.name));
+        }
+        let is_meant = |other: &str| id.as_ref().is_none_or(|id| id == other);
+        let view = ImportView { id: Uuid::now_v7().to_string(), subject, ..ImportView::default() };
+        let mut job = Job { ports: self.ports.clone(), publisher: scope.me(), view };
+        let gone = || mistake!("", "bad-no-preview");
+        let work = match step {
+            Step::Begin { file, name, scratch, options } => {
+                let unreadable = |error| PublishError::Refused(format!("{name} cannot be read: {error}"));
+                let upload = Upload { file: Arc::new(File::open(file).map_err(unreadable)?), scratch, options };
+                job.begin(name, upload).await?
+            }
+            Step::Undo => {
+                let last = BlockId::last(&self.ports.database.reader, subject.dataset()).await?;
+                let last = last.filter(|last| is_meant(&last.import)).ok_or_else(|| mistake!("", "bad-no-undo"))?;
+                (job.view.id, job.view.name) = (last.import.clone(), last.file.clone());
+                job.view.phase = ImportPhase::Undoing;
+                Work::Undo(last)
+            }
+            _ if shown.subject != subject || !is_meant(&shown.id) => return Err(gone().into()),
+            Step::Recheck(options) => {
+                let upload = self.preview.borrow().as_ref().ok_or_else(gone)?.upload.clone();
+                job.begin(shown.name, Upload { options, ..upload }).await?
+            }
+            Step::Apply => {
+                let checked = self.preview.borrow_mut().as_mut().and_then(|preview| preview.checked.take());
+                let (plan, mapping) = checked.ok_or_else(gone)?;
+                job.view = ImportView { phase: ImportPhase::Applying, options: None, ..shown };
+                Work::Apply(plan, mapping)
+            }
+            Step::Discard => Work::Nothing,
+        };
+        self.preview.take();
+        job.show();
+        let (done, outcome) = oneshot::channel();
+        scope.spawn(job.run(work, self.preview.clone(), done));
+        Ok(outcome)
+    }
+}
+
+impl Job {
+    fn show(&self) {
+        self.ports.imports.send_replace(self.view.clone());
+    }
+
+    /// Read the header. A preview goes on with columns that cannot be used, so that the user can map them.
+    async fn begin(&mut self, name: String, upload: Upload) -> Result<Work, PublishError> {
+        let (view, options) = (&mut self.view, &upload.options);
+        let remembered = history::mappings(&self.ports.database.reader, view.subject.dataset()).await?;
+        let known = layout::recogniser(view.subject, &options.map, &remembered);
+        let how = sheets::Options { encoding: options.encoding.clone(), sheet: options.sheet.clone() };
+        let file = upload.file.try_clone()?;
+        let sheet = in_background(move || Ok(Sheet::read(file, &how, &known))).await?;
+        let sheet = sheet.map_err(|mistake| mistake.within(&name, " "))?;
+        (view.name, view.phase) = (name.clone(), ImportPhase::Checking);
+        (view.source, view.bytes_total) = (sheet.source().to_string(), sheet.bytes_total());
+        let layout = Layout::of(sheet.header(), &options.map, &remembered, view)
+            .map_err(|mistake| Invalid::Row { file: name, line: sheet.header_row(), mistake }.into());
+        tracing::info!(file = %view.name, bytes = view.bytes_total, "import started");
+        match layout {
+            Err(error) if !options.preview => Err(error),
+            layout => Ok(Work::Check(upload, Box::new(layout.map(|layout| (sheet, layout))))),
+        }
+    }
+
+    async fn run(mut self, work: Work, waiting: Waiting, done: oneshot::Sender<ImportView>) {
+        let (_alive, replaced) = oneshot::channel();
+        let outcome = match work {
+            Work::Check(upload, opened) => match self.check(&upload, *opened).await {
+                mut outcome if upload.options.preview => {
+                    self.view.options = Some(upload.options.clone());
+                    let checked = outcome.as_mut().ok().and_then(Option::take);
+                    waiting.replace(Some(Preview { upload, checked, _alive }));
+                    outcome.map(drop)
+                }
+                Ok(Some((plan, mapping))) => self.apply(plan, mapping).await,
+                outcome => outcome.map(drop),
+            },
+            Work::Apply(plan, mapping) => self.apply(plan, mapping).await,
+            Work::Undo(last) => self.undo(last).await,
+            Work::Nothing => return drop(done.send(self.view)),
+        };
+        if let Err(error) = outcome {
+            self.view.phase = ImportPhase::Failed;
+            self.view.failure = Some(match error {
+                PublishError::Invalid(invalid) => invalid,
+                PublishError::NotStored(why) => Invalid::Other(mistake!("", "bad-import-stopped", why = why)),
+                other => Invalid::Other(mistake!("", "bad-import-stopped", why = other)),
+            });
+        }
+        self.show();
+        let view = self.view;
+        tracing::info!(
+            file = %view.name, phase = ?view.phase, rows = view.rows, changed = view.changed, bad_rows = view.bad_rows,
+            failure = view.failure.as_ref().map(ToString::to_string), "import finished"
+        );
+        let is_waiting = view.options.is_some();
+        done.send(view).ok();
+        if is_waiting && tokio::time::timeout(PREVIEW_KEPT, replaced).await.is_err() {
+            waiting.take();
+            self.ports.imports.send_replace(ImportView::default());
+        }
+    }
+
+    /// `None` if the file is refused for its bad rows.
+    async fn check(
+        &mut self,
+        upload: &Upload,
+        opened: Result<(Sheet, Layout), PublishError>,
+    ) -> Result<Option<(Plan, Mapping)>, PublishError> {
+        let (sheet, layout) = opened?;
+        let (db, scratch, dataset) = (&self.ports.database.reader, &upload.scratch, self.view.subject.dataset());
+        let mut plan = Plan::new(scratch, datasets::version(db, dataset).await?)?;
+        let check = Check {
+            db,
+            scratch,
+            layout: &layout,
+            view: &mut self.view,
+            progress: &self.ports.imports,
+            plan: &mut plan,
+        };
+        match dataset {
+            ITEMS => items::check(check, sheet, upload.options.vat.as_deref()).await?,
+            _ => cashiers::check(check, sheet).await?,
+        }
+        let is_good = self.view.bad_rows == 0 || upload.options.skip_bad;
+        self.view.phase = if is_good { ImportPhase::Previewed } else { ImportPhase::Refused };
+        Ok(is_good.then_some((plan, layout.mapping)))
+    }
+
+    async fn apply(&mut self, plan: Plan, mapping: Mapping) -> Result<(), PublishError> {
+        self.view.phase = ImportPhase::Applying;
+        self.show();
+        let (dataset, now, first_version) = (self.view.subject.dataset(), self.ports.clock.now(), plan.version);
+        if !mapping.fields.is_empty() {
+            history::remember(&self.ports.database.writer, dataset, &self.view.id, &mapping).await?;
+        }
+        // The next block is prepared while this one is written.
+        let prepare = |mut plan: Plan| {
+            in_background(move || {
+                let Some(packed) = plan.pop()? else { return Ok(None) };
+                let mut edits = plan::unpack(&packed)?;
+                for edit in edits.iter_mut().filter(|_| dataset == ITEMS) {
+                    if let (Some(new), Some(old)) = (&mut edit.after, &edit.before) {
+                        *new = with_history(new, old, now)?.into();
+                    }
+                }
+                Ok(Some((plan, packed, edits)))
+            })
+        };
+        let mut id = BlockId { dataset, import: self.view.id.clone(), number: 0, file: self.view.name.clone() };
+        let mut next = prepare(plan);
+        while let Some((plan, packed, edits)) = next.await? {
+            next = prepare(plan);
+            // Each row takes one version, so any other version means that somebody else has written too.
+            let direction = Direction::Apply { packed, version: first_version + self.view.changed };
+            self.write(Block { id: id.clone(), edits, direction }).await?;
+            id.number += 1;
+        }
+        self.view.phase = ImportPhase::Done;
+        Ok(())
+    }
+
+    async fn undo(&mut self, mut id: BlockId) -> Result<(), PublishError> {
+        while let Some(packed) = id.load(&self.ports.database.reader).await? {
+            let reversed = |Edit { key, before, after }| Edit { key, before: after, after: before };
+            let edits = plan::unpack(&packed)?.into_iter().map(reversed).collect();
+            self.write(Block { id: id.clone(), edits, direction: Direction::Undo }).await?;
+            id.number -= 1;
+        }
+        self.view.phase = ImportPhase::Undone;
+        Ok(())
+    }
+
+    async fn write(&mut self, block: Block) -> Result<(), PublishError> {
+        let (message, deadline) = (WriteBlock(Arc::new(block)), tokio::time::Instant::now() + BLOCK_DEADLINE);
+        let (published, kept) = loop {
+            match self.publisher.ask_within(BLOCK_DEADLINE, message.clone()).await {
+                Err(SendError::Full) if tokio::time::Instant::now() < deadline => tokio::time::sleep(BLOCK_RETRY).await,
+                answer => break answer.map_err(super::not_stored)??,
+            }
+        };
+        kept.iter().for_each(|key| self.view.note("kept", "", key));
+        self.view.changed += published.changed;
+        self.ports.imports.send_modify(|shown| shown.changed = self.view.changed);
+        Ok(())
+    }
+}

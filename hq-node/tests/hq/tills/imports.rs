@@ -1,0 +1,99 @@
+//! Preview, apply, undo and export through the page, the REST API and commands.
+
+use reqwest::{Method, StatusCode};
+use serde_json::{Value, json};
+use web::rights::Role;
+
+use super::{Office, command};
+
+const GOODS: &str = "code,name,price,vat,barcodes\nA,<b>Ale</b>,99.00,22,4600000000015\n";
+
+async fn post(office: &Office, path: &str, file: &str) -> (u16, Value) {
+    let request = office.ask_as(Role::HqAdmin, Method::POST, &format!("/api/v1/{path}"));
+    let answer = request.body(file.to_owned()).send().await.unwrap();
+    (answer.status().as_u16(), answer.json().await.unwrap())
+}
+
+async fn price(office: &Office) -> Value {
+    office.json(Method::GET, "/api/v1/items?barcode=4600000000015", Value::Null).await.1["items"][0]["price"].clone()
+}
+
+/// Press a button of the import page, and return the page when the step has ended.
+async fn press(office: &Office, fields: &[(&str, &str)]) -> String {
+    let page = office.get("/catalogue/import").await.1;
+    let id = page.split("name=\"id\" value=\"").nth(1).unwrap().split('"').next().unwrap();
+    let next = office.send("/catalogue/import/step", &[&[("id", id)], fields].concat()).await.unwrap();
+    let ended = async {
+        loop {
+            let page = office.get(&next).await.1;
+            if !page.contains("rows checked") && !page.contains("rows saved") {
+                return page;
+            }
+        }
+    };
+    tokio::time::timeout(std::time::Duration::from_secs(30), ended).await.unwrap()
+}
+
+#[actix_web::test]
+async fn the_page_maps_previews_applies_and_undoes() {
+    let office = Office::open().await;
+    post(&office, "items/import", GOODS).await;
+    assert_eq!(post(&office, "items/import?preview=true", "code,Shelf\nA,990\n").await.0, 422);
+    let page = press(&office, &[("do", "check"), ("column-0", "code"), ("column-1", "price")]).await;
+    assert!(page.contains("0 new, 1 changed") && page.contains("99.00 → 990.00") && !page.contains("<b>Ale"), "{page}");
+    assert_eq!(price(&office).await, "99.00");
+    assert!(press(&office, &[("do", "apply")]).await.contains("was imported"));
+    assert_eq!(price(&office).await, "990.00");
+    let stale = office.send("/catalogue/import/step", &[("do", "undo"), ("id", "an older one")]).await.unwrap_err();
+    assert!(stale.1.contains("Nothing to undo"));
+    assert!(press(&office, &[("do", "undo")]).await.contains("was undone"));
+    assert_eq!(price(&office).await, "99.00");
+    office.node.shutdown().await;
+}
+
+#[actix_web::test]
+async fn the_interface_previews_exports_and_refuses_unknown_names() {
+    let office = Office::open().await;
+    let (_, preview) = post(&office, "items/import?preview=true", GOODS).await;
+    assert_eq!((&preview["new"], price(&office).await), (&json!(1), Value::Null));
+    let apply = format!("items/import/apply?id={}", preview["id"].as_str().unwrap());
+    assert_eq!(post(&office, &apply, "").await.1["changed"], 1);
+    for path in ["/api/v1/items?format=csv", "/catalogue/export"] {
+        assert_eq!(post(&office, "items/import", &office.get(path).await.1).await.1["unchanged"], 1);
+    }
+    let item = json!({"code": "A", "name": "Ale", "price": "1.00", "vat": "22", "colour": "red"});
+    for (method, path, body) in [
+        (Method::PUT, "items/A", item.clone()),
+        (Method::POST, "items", json!([item])),
+        (Method::PUT, "barcode-rules", json!([{"prefix": "21", "colour": "red"}])),
+        (Method::GET, "items?colour=red", Value::Null),
+        (Method::DELETE, "items/A?colour=red", Value::Null),
+        (Method::POST, "items/import?colour=red", Value::Null),
+    ] {
+        let (status, refusal) = office.json(method, &format!("/api/v1/{path}"), body).await;
+        assert!(status == StatusCode::BAD_REQUEST && refusal.to_string().contains("`colour`"), "{path}: {refusal}");
+    }
+    assert_eq!(post(&office, "operators/import", "number,name,pin\n7,Olha,4817\n").await.1["changed"], 1);
+    assert!(office.get("/tills/import").await.1.contains("Olha"));
+    assert!(!office.get("/api/v1/imports/items").await.1.contains("Olha"));
+    assert_eq!(post(&office, "items/import/undo", "").await.1["phase"], "undone");
+    assert_eq!(price(&office).await, Value::Null);
+    office.node.shutdown().await;
+}
+
+#[test]
+fn commands_preview_import_export_and_undo() {
+    let folder = tempfile::tempdir().unwrap();
+    let [goods, export] = ["goods.csv", "all.xlsx"].map(|name| folder.path().join(name).display().to_string());
+    std::fs::write(&goods, GOODS).unwrap();
+    for (arguments, said) in [
+        (["import", "items", &goods, "--preview"].as_slice(), "1 new, 0 changed"),
+        (&["import", "items", &goods], "1 items changed"),
+        (&["export", "items", &export], "all.xlsx: 1 items"),
+        (&["import", "items", &export], "0 items changed, 1 unchanged"),
+        (&["import", "undo"], "goods.csv was undone: 1 items"),
+    ] {
+        let (is_done, text) = command(folder.path(), arguments);
+        assert!(is_done && text.contains(said), "{text}");
+    }
+}
