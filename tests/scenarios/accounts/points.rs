@@ -113,3 +113,8 @@ fn points_of_exchanged_goods_do_not_pay_for_the_new_ones() {
     let sale = [goods(12), card(ANNA), burns_at_most("50"), cash("b", "115")].concat();
     check(&[earned(json!({}), "150"), exchange, sale, has(ANNA, "115")].concat());
 }
+
+#[test]
+fn the_first_customer_of_a_store_that_has_just_started_is_known() {
+    check(&[rules(json!({}), json!({})), open_till("S2", 1), card(ANNA), goods(1), cash("a", "60")].concat());
+}
