@@ -92,10 +92,10 @@ fn the_largest_limit_is_shown_and_read_as_no_limit() {
 
 #[test]
 fn enter_in_a_field_does_not_answer_a_question() {
-    let default_is_disabled = |button| {
+    let default_is_inert = |button| {
         let html = Form::post("", "/", vec![button]).fields(fields()).html(&words()).unwrap();
-        html.split_once("type=\"submit\"").unwrap().1.starts_with(" disabled")
+        html.split_once("type=\"submit\"").unwrap().1.starts_with(" formmethod=\"dialog\"")
     };
-    assert!(default_is_disabled(button("merge", "Merge").asks("Merge them?")));
-    assert!(!default_is_disabled(button("save", "Save")));
+    assert!(default_is_inert(button("merge", "Merge").asks("Merge them?")));
+    assert!(!default_is_inert(button("save", "Save")));
 }
