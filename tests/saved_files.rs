@@ -34,6 +34,8 @@ fn settings_are_read_in_unicode_and_refused_in_a_code_page() {
     let (toml, json) = (notepad("data = \"Ромашка\"\nlisten = \"127.0.0.1:0\"\n"), notepad("{\"columns\": 32}\n"));
     assert_eq!(put(&toml[0], &json[0]), "receipt_text: changed\n");
     assert_eq!(put(&toml[1], &json[1]), "receipt_text: unchanged\n");
+    let commented = [b"# ", ANSI_NAME, "\ndata = \"Ромашка\"\nlisten = \"127.0.0.1:0\"".as_bytes()].concat();
+    assert_eq!(put(&commented, &json[0]), "receipt_text: unchanged\n");
     for refused in [put(&[b"name = \"", ANSI_NAME, b"\""].concat(), &json[0]), put(&toml[0], ANSI_NAME)] {
         assert!(refused.contains("line 1 is not UTF-8 (it looks like windows-1251)"), "{refused}");
     }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use config::{Config, ConfigError, Environment, FileFormat, Format, Map, Source, Value};
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
+use sheets::text::{self, TextError};
 
 /// The settings cannot be used; the program ends with [`EXIT_USAGE`](crate::commands::EXIT_USAGE).
 #[derive(Debug, thiserror::Error)]
@@ -57,6 +58,21 @@ struct TomlFile {
     text: String,
 }
 
+impl TomlFile {
+    /// A code page is tolerated in comments, where it garbles nothing.
+    fn read(path: &Path) -> Result<TomlFile, TextError> {
+        let of = |text: &str| TomlFile { name: path.display().to_string(), text: text::plain_spaces(text) };
+        match text::read(path) {
+            Err(error @ TextError::Encoding { .. }) => {
+                let file = of(&String::from_utf8_lossy(&std::fs::read(path)?));
+                let is_whole = |keys| !Value::from(keys).to_string().contains(char::REPLACEMENT_CHARACTER);
+                if file.collect().is_ok_and(is_whole) { Ok(file) } else { Err(error) }
+            }
+            text => Ok(of(&text?)),
+        }
+    }
+}
+
 impl Source for TomlFile {
     fn clone_into_box(&self) -> Box<dyn Source + Send + Sync> {
         Box::new(self.clone())
@@ -81,9 +97,9 @@ pub fn read<T: DeserializeOwned>(
     // The extension may be left out.
     let found = [file.to_owned(), file.with_added_extension("toml")].into_iter().find(|path| path.is_file());
     let found = found.ok_or_else(|| refused(&format!("configuration file \"{}\" not found", file.display())))?;
-    let text = sheets::text::read(&found).map_err(|error| refused(&error))?;
+    let file = TomlFile::read(&found).map_err(|error| refused(&error))?;
     let sources = Config::builder()
-        .add_source(TomlFile { name: found.display().to_string(), text: sheets::text::plain_spaces(&text) })
+        .add_source(file)
         .add_source(Environment::with_prefix(prefix).prefix_separator("__").separator("__"));
     let mut keys = sources.build().and_then(|all| all.cache.into_table()).map_err(|error| refused(&error))?;
     let mut decoded = Vec::new();

@@ -55,7 +55,7 @@ fn respond(name: &str, (format, body): Written) -> HttpResponse {
 
 fn written(name: &str, format: &str, made: &Table, csv_mark: &[u8]) -> Result<Written, Refusal> {
     Ok(match format {
-        "csv" => (Some(Format::Csv), [csv_mark, &render::guarded_csv(made)].concat()),
+        "csv" => (Some(Format::Csv), [csv_mark, &render::csv(made)].concat()),
         "xlsx" => (Some(Format::Xlsx), render::xlsx(name, made).map_err(Refusal::failed)?),
         "" | "json" => (None, serde_json::to_vec(&render::json(made)).map_err(Refusal::failed)?),
         other => {

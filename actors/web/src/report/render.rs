@@ -42,27 +42,19 @@ pub fn text(table: &Table) -> String {
     text
 }
 
-/// For standard output: every cell as it is.
+/// No text can run as a formula when a spreadsheet opens it.
 pub fn csv(table: &Table) -> Vec<u8> {
-    csv_with(table, Cell::to_string)
-}
-
-/// For a file that a spreadsheet may open: no text can run as a formula.
-pub fn guarded_csv(table: &Table) -> Vec<u8> {
     // A column that also holds words, such as "no limit", has its amounts as text.
     let is_amount = |text: &str| text.parse::<Money>().is_ok_and(|amount| amount.to_string() == text);
-    csv_with(table, |cell| match cell {
+    let written = |cell: &Cell| match cell {
         Cell::Text(text) | Cell::Word(text) if !is_amount(text) => guard(text).into_owned(),
         other => other.to_string(),
-    })
-}
-
-fn csv_with(table: &Table, written: impl Fn(&Cell) -> String) -> Vec<u8> {
+    };
     let mut writer = csv::Writer::from_writer(Vec::new());
     let mut record = |cells: Vec<String>| writer.write_record(cells).expect("memory takes all that is written to it");
     record(table.columns.iter().map(|column| column.name.to_owned()).collect());
     for row in &table.rows {
-        record(row.iter().map(&written).collect());
+        record(row.iter().map(written).collect());
     }
     writer.into_inner().expect("memory takes all that is written to it")
 }
