@@ -24,6 +24,8 @@ pub(super) type Remark = (&'static str, &'static str, String);
 #[derive(Clone, Copy)]
 pub(super) struct Reading {
     pub(super) decimals: Decimals,
+    /// Our own columns separated by commas: a point is always decimal, as in 12.500 from a database.
+    pub(super) is_plain_csv: bool,
     /// For new items that have no rate.
     pub(super) vat: VatRate,
     pub(super) is_native: bool,
@@ -102,6 +104,11 @@ impl Reading {
         Ok((item, remarks))
     }
 
+    fn money(self, text: &str) -> Result<Money, Mistake> {
+        let plain = if text.contains(',') { Decimals::Unknown } else { Decimals::Point };
+        cell::money(text, if self.is_plain_csv { plain } else { self.decimals })
+    }
+
     /// Returns whether the field has changed. Barcodes and the open price report for themselves.
     fn set(self, item: &mut Item, column: &str, text: &str, remarks: &mut Vec<Remark>) -> Result<bool, Mistake> {
         let flag = |default| optional(text, cell::flag).map(|flag| flag.unwrap_or(default));
@@ -109,7 +116,7 @@ impl Reading {
         let changed = match column {
             "name" if text != item.name => Ok(put(&mut item.name, cell::text(text)?.into_owned())),
             "price" if item.three_decimals => Ok(put(&mut item.price, cell::price(text, self.decimals)?)),
-            "price" => Ok(put(&mut item.price, Price::from(cell::money(text, self.decimals)?))),
+            "price" => Ok(put(&mut item.price, Price::from(self.money(text)?))),
             "vat" => {
                 let named = || cell::vat(&format!("{}%", percent_in(text).filter(|_| self.is_export)?)).ok();
                 Ok(put(&mut item.vat, cell::vat(text).or_else(|bad| named().ok_or(bad))?))
@@ -181,9 +188,7 @@ impl Reading {
     fn set_open_price(self, item: &mut Item, draft: &Draft, remarks: &mut Vec<Remark>) -> Result<(), Mistake> {
         let columns @ [from, to] = ["open_price_from", "open_price_to"];
         let end = |at: usize| match draft.cell(columns[at]) {
-            Some(text) => {
-                optional(text, |text| cell::money(text, self.decimals)).map_err(|bad| bad.within(columns[at], ""))
-            }
+            Some(text) => optional(text, |text| self.money(text)).map_err(|bad| bad.within(columns[at], "")),
             None => Ok(item.open_price.map(|range| range[at])),
         };
         let range = match (end(0)?, end(1)?) {

@@ -10,7 +10,7 @@ use domain::{barcode, mistake};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use sea_orm::DatabaseConnection;
-use sheets::{Sheet, cell};
+use sheets::{Sheet, Source, cell};
 use tokio::sync::watch;
 
 use super::drafts::{Batch, Draft, Drafts, code_from};
@@ -58,8 +58,14 @@ pub(crate) async fn check(check: Check<'_>, sheet: Sheet, vat: Option<&str>) -> 
     let sample = Scan::default().next(db).await?.unwrap_or_default();
     let is_empty = sample.is_empty();
     let vat = vat.map_or_else(|| Ok(commonest_vat(sample)), cell::vat).map_err(|bad| bad.within("vat", ""))?;
-    let reading =
-        Reading { decimals: sheet.decimals(), vat, is_native: layout.is_native, is_export: layout.system.is_some() };
+    let is_plain_csv = layout.is_native && matches!(sheet.source(), Source::Csv { separator: ',', .. });
+    let reading = Reading {
+        decimals: sheet.decimals(),
+        is_plain_csv,
+        vat,
+        is_native: layout.is_native,
+        is_export: layout.system.is_some(),
+    };
     let (barcodes, codes) = (Index::new(check.scratch)?, Index::new(check.scratch)?);
     let (seen, finders) = Default::default();
     let mut comparison = Comparison { check, reading, seen, finders, barcodes, codes, has_new_keys: false };

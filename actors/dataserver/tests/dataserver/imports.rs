@@ -171,3 +171,15 @@ async fn a_file_says_when_and_how_an_item_is_sold() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn in_a_plain_file_the_point_is_decimal() {
+    at_hq(async |hq| {
+        hq.load("code,name,price,vat\nA,Name of A,12.500,22\n").await;
+        assert_eq!(hq.items().await, [item("A", 1_250)]);
+        for doubtful in ["code,price\nA,12.345\n", "code,price,tare\nA,\"1,234\",0.5\n", "SKU,Preis\nA,12.500\n"] {
+            assert_eq!(hq.import(doubtful.as_bytes(), false).await.phase, ImportPhase::Refused, "{doubtful}");
+        }
+    })
+    .await;
+}
