@@ -113,9 +113,19 @@ impl Talk {
         if number.len() > NUMBER_BYTES_MAX {
             return Identified::Declined(Declined { code: DeclineCode::UnknownCard, available: None, online: false });
         }
-        let online = self.want(Who::Number(number.clone())).await;
+        let who = || Who::Number(number.clone());
+        let online = self.want(who()).await || (self.sync_now().await && self.want(who()).await);
         let known = self.door.ask(Vec::new(), move |store, now| store.identify(&number, online, now)).await;
         known.unwrap_or_else(|error| Identified::Declined(declined(error, online)))
+    }
+
+    /// Compare logs with the root if that is still to be done, so that the first customer after a start need not wait
+    /// for the next retry. Returns false if there was no need, or the root is unreachable.
+    async fn sync_now(&self) -> bool {
+        match self.door.ask(Vec::new(), |store, _| (!store.standing().agreed).then(|| store.poll())).await {
+            Ok(Some(hello)) => self.say(vec![hello], false).await.is_ok(),
+            _ => false,
+        }
     }
 
     /// Ask the root for a customer or a right. Returns false if it is unreachable.
