@@ -108,13 +108,20 @@ impl Database {
             Location::File(file) => connect_file(file, 1).await?,
             Location::Postgres(url) => sea_orm::Database::connect(postgres(url, 1)).await?,
         };
-        let pending = M::get_pending_migrations_read_only(&pool).await?.len();
+        let upgraded = Database::require_upgraded::<M>(&pool).await;
         pool.close().await?;
+        upgraded?;
+        Database::open::<M>(at).await
+    }
+
+    /// Fails, saying what to do, if the schema is that of an earlier version.
+    pub async fn require_upgraded<M: MigratorTrait>(pool: &DatabaseConnection) -> Result<(), DbErr> {
+        let pending = M::get_pending_migrations_read_only(pool).await?.len();
         if (1..M::migrations().len()).contains(&pending) {
             let what = "it is from an earlier version: start its node once with this version, which upgrades it";
             return Err(DbErr::Custom(what.to_owned()));
         }
-        Database::open::<M>(at).await
+        Ok(())
     }
 
     /// Open, or make, the SQLite file and bring its schema up to date. A copy from before an upgrade stays beside it.

@@ -2,12 +2,15 @@
 
 use std::io::{BufWriter, Write};
 
+use anyhow::Context;
 use chrono::NaiveDate;
 use clap::{Args, ValueEnum};
+use migrations::ServerMigrator;
+use migrations::database::Database;
 use program::office::Office;
 use web::report::render;
 
-use crate::reports::{self, Arguments};
+use crate::reports::{self, Arguments, ReportError};
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub enum Form {
@@ -52,7 +55,12 @@ pub(super) async fn run(command: Report) -> anyhow::Result<()> {
     let Report { by, from, to, store, .. } = command;
     let arguments = Arguments { by, from, to, store, more: command.more.into_iter().collect(), ..Arguments::default() };
     let report = reports::find(&command.name)?;
-    let table = report.run(&database, &arguments).await?;
+    let table = report.run(&database, &arguments).await;
+    // Most reports can read a database that is not upgraded yet, so this is checked only after a failure.
+    if matches!(table, Err(ReportError::Database(_))) {
+        Database::require_upgraded::<ServerMigrator>(&database).await.context("the database cannot be read")?;
+    }
+    let table = table?;
     let bytes = match command.format {
         Form::Table => render::text(&table).into_bytes(),
         Form::Csv => render::csv(&table),
