@@ -12,11 +12,22 @@ use crate::{Row, cell, excerpt};
 const HEADER_ROWS_MAX: usize = 50;
 /// One known name may be a word of a title or an item's name.
 const KNOWN_MIN: usize = 2;
+/// A price list of 1C has a row each for the kind of price, the currency, VAT and the word "Price".
+const LEVELS_MAX: usize = 4;
 
 /// A name for comparing: its letters and digits in lower case. "Variant SKU" is "variantsku".
 pub fn key(name: &str) -> String {
     let letters = name.nfkc().filter(|letter| letter.is_alphanumeric() && *letter != 'ʼ');
-    letters.flat_map(char::to_lowercase).map(|letter| if letter == 'ё' { 'е' } else { letter }).collect()
+    let mut key = String::new();
+    for letter in letters.flat_map(char::to_lowercase) {
+        key.push(match letter {
+            'ё' => 'е',
+            // cp866 has no Ukrainian "і", so the Latin one stands for it.
+            'i' if matches!(key.chars().next_back(), Some('а'..='я')) => 'і',
+            other => other,
+        });
+    }
+    key
 }
 
 /// The [`key`] of a name without its unit or remark: "Price, USD" and "Price [Main]" are "price".
@@ -48,7 +59,7 @@ pub fn find_column(header: &[String], aliases: &[&str]) -> Result<Option<usize>,
 pub(crate) struct Header {
     pub(crate) row: Row,
     pub(crate) names: Vec<String>,
-    /// The number of its last row; differs from that of `row` if a second row completes it.
+    /// The number of its last row; differs from that of `row` if further rows complete it.
     pub(crate) end: u64,
     /// How many names the caller knows; 0 if too few to tell.
     pub(crate) known: usize,
@@ -67,27 +78,41 @@ impl Header {
                 (rows.iter().position(|row| row.filled() * 2 > fullest)?, 0)
             }
         };
-        let row = &rows[at];
-        let mut names: Vec<String> = row.cells().map(excerpt).collect();
-        let mut end = row.number();
-        // In a header of two rows, a name that spans both leaves the cell above or below it empty.
-        for other in rows.iter().filter(|other| other.number().abs_diff(row.number()) == 1) {
-            let fits = |(column, cell): (usize, &str)| {
-                let is_above = other.number() < row.number();
-                cell.is_empty() || (!cell::is_number(cell) && (is_above || !is_known(row.cell(column))))
-            };
-            let is_title = other.filled() == 1 && (other.number() < row.number() || !other.cell(0).is_empty());
-            if is_title || !other.cells().enumerate().all(fits) || !row.cells().any(is_known) {
-                continue;
+        let upwards = (1..LEVELS_MAX).filter_map(|more| rows.get(at.checked_sub(more)?..=at));
+        // An item has no names of columns under the names of columns.
+        let has_no_item = |levels: &&[Row]| {
+            let mut pairs = rows[at].cells().zip(levels[levels.len() - 1].cells());
+            pairs.all(|(upper, lower)| lower.is_empty() || is_known(lower) || !is_known(upper))
+        };
+        let downwards = (1..LEVELS_MAX).filter_map(|more| rows.get(at..=at + more)).filter(has_no_item);
+        let levels = downwards.chain(upwards).find(|levels| is_one_header(levels, &is_known)).unwrap_or(&rows[at..=at]);
+        let (top, bottom) = (&levels[0], &levels[levels.len() - 1]);
+        let name = |column: usize| {
+            let (upper, lower) = (top.cell(column), bottom.cell(column));
+            if lower.is_empty() || bottom.filled() == 1 && is_known(upper) {
+                return excerpt(upper);
             }
-            for (column, cell) in other.cells().enumerate().filter(|(_, cell)| is_known(cell)) {
-                if row.cell(column).is_empty() || other.number() > row.number() {
-                    names.resize(names.len().max(column + 1), String::new());
-                    names[column] = excerpt(cell);
-                    end = end.max(other.number());
-                }
-            }
-        }
-        Some(Header { row: row.clone(), names, end, known })
+            // "Price" under both "Wholesale" and "Retail". A merged cell has its text on the left.
+            let is_repeated = levels.len() > 1 && bottom.cells().filter(|cell| *cell == lower).count() > 1;
+            let over = (0..=column).rev().map(|left| top.cell(left)).find(|cell| !cell.is_empty());
+            over.filter(|_| is_repeated).map_or_else(|| excerpt(lower), |over| excerpt(&format!("{lower} ({over})")))
+        };
+        let names = (0..top.cells().count().max(bottom.cells().count())).map(name).collect();
+        Some(Header { row: rows[at].clone(), names, end: bottom.number(), known })
     }
+}
+
+/// Whether these rows are one header: a name of the first spans them all, leaving the cells below it empty.
+fn is_one_header(levels: &[Row], is_known: &dyn Fn(&str) -> bool) -> bool {
+    let [top, .., bottom] = levels else { return false };
+    let is_free = |column: usize| levels[1..].iter().all(|row| row.cell(column).is_empty());
+    let spanning = top.cells().enumerate().filter(|(column, name)| bottom.cell(*column).is_empty() && is_known(name));
+    let spanning: Vec<usize> = spanning.map(|(column, _)| column).collect();
+    let has_title = top.filled() == 1 || bottom.cells().count() == 1;
+    !has_title
+        && bottom.number() - top.number() < levels.len() as u64
+        && !spanning.is_empty()
+        && spanning.into_iter().all(is_free)
+        && bottom.cells().any(is_known)
+        && !levels.iter().flat_map(Row::cells).any(cell::is_number)
 }

@@ -1,12 +1,13 @@
 //! Rows of Excel workbooks.
 
 mod limits;
+mod xls;
 
 use std::borrow::Cow;
 use std::fs::File;
 use std::io::{BufReader, Seek};
 
-use calamine::{Data, Range, Reader, SheetType, SheetVisible, Xls, Xlsx, XlsxCellReader};
+use calamine::{Data, Range, Reader, SheetType, SheetVisible, Xls, XlsOptions, Xlsx, XlsxCellReader};
 use domain::mistake;
 use domain::validation::Mistake;
 use rust_decimal::Decimal;
@@ -45,6 +46,7 @@ fn shown<'a>(value: &'a Data, format: &str) -> Cow<'a, str> {
     match value {
         Data::String(text) => text.into(),
         Data::Float(number) => shown_number(*number, format).into(),
+        Data::Int(number) => shown_number(*number as f64, format).into(),
         Data::DateTime(moment) => {
             let (year, month, day, ..) = moment.to_ymd_hms_milli();
             format!("{year:04}-{month:02}-{day:02}").into()
@@ -59,6 +61,8 @@ fn shown_number(number: f64, format: &str) -> String {
     let Some(exact) = Decimal::from_scientific(&scientific).ok().filter(|_| number.abs() < 1e15) else {
         return scientific;
     };
+    // Further sections are for negative numbers, zero and text.
+    let format = format.split(';').next().unwrap_or_default();
     // A quoted or escaped sign is only a label.
     if format.split('"').step_by(2).any(|part| part.contains('%') && !part.contains("\\%")) {
         return format!("{}%", (exact * Decimal::ONE_HUNDRED).normalize());
@@ -136,16 +140,29 @@ impl Rows for XlsxBook {
 pub(crate) struct XlsBook {
     book: Xls<Input>,
     names: Vec<String>,
+    survey: xls::Survey,
+    /// The index of the current worksheet among all, hidden ones too.
+    sheet: usize,
     cells: Range<Data>,
     rows_read: usize,
 }
 
 impl XlsBook {
     pub(crate) fn open(mut file: File, bytes: u64) -> Result<XlsBook, Mistake> {
-        limits::check_xls(&file, bytes)?;
+        let survey = xls::Survey::of(&file, bytes)?;
         file.rewind().map_err(unreadable)?;
-        let book = Xls::new(BufReader::new(file)).map_err(damaged)?;
-        Ok(XlsBook { names: visible(book.sheets_metadata()), book, cells: Range::empty(), rows_read: 0 })
+        let mut options = XlsOptions::default();
+        // 1C writes the format of Excel 95 without naming its code page.
+        options.force_codepage = (!survey.has_code_page).then_some(1251);
+        let book = Xls::new_with_options(BufReader::new(file), options).map_err(damaged)?;
+        Ok(XlsBook {
+            names: visible(book.sheets_metadata()),
+            book,
+            survey,
+            sheet: 0,
+            cells: Range::empty(),
+            rows_read: 0,
+        })
     }
 }
 
@@ -157,6 +174,7 @@ impl Rows for XlsBook {
     fn start(&mut self, source: usize) -> Result<(), Mistake> {
         // The library hands out a copy: free the previous one first.
         (self.cells, self.rows_read) = (Range::empty(), 0);
+        self.sheet = self.book.sheet_names().iter().position(|name| *name == self.names[source]).unwrap_or(0);
         self.cells = self.book.worksheet_range(&self.names[source]).map_err(damaged)?;
         Ok(())
     }
@@ -165,9 +183,10 @@ impl Rows for XlsBook {
         let Some((top, left)) = self.cells.start().filter(|_| self.rows_read < self.cells.height()) else {
             return Ok(false);
         };
-        row.begin(u64::from(top) + self.rows_read as u64 + 1);
+        let index = top as usize + self.rows_read;
+        row.begin(index as u64 + 1);
         for (column, value) in (left as usize..).zip(&self.cells[self.rows_read]) {
-            row.set(column, &shown(value, ""))?;
+            row.set(column, &shown(value, self.survey.format([self.sheet, index, column])))?;
         }
         self.rows_read += 1;
         Ok(true)

@@ -175,14 +175,21 @@ impl Drafts {
                 return true;
             }
         }
-        // Further images, components or taxes of the product above.
+        // Further images, components or taxes of the product above, or a remark under the header of prices.
         let has_price = layout.has("price") || layout.has("handle");
-        !layout.is_native && has_price && all_empty(&["code", "spare_code", "name", "barcodes", "price", "option"])
+        !layout.is_native
+            && has_price
+            && !cell("price").contains(char::is_numeric)
+            && all_empty(&["code", "spare_code", "name", "barcodes", "option"])
     }
 
     fn draft(&mut self, row: &Row) -> Result<Draft, Mistake> {
-        row.check_width()?;
         let layout = &self.layout;
+        // WooCommerce exports page by page, and earlier rows lack the columns that later pages add on the right.
+        let is_narrower = |width| width < self.sheet.header().len() && layout.places.iter().all(|(_, at)| *at < width);
+        if layout.system != Some(WOOCOMMERCE) || !is_narrower(row.cells().count()) {
+            row.check_width()?;
+        }
         for (field, at) in &layout.places {
             require!(row.cell(*at).len() <= CELL_BYTES_MAX, field, "bad-length", max = CELL_BYTES_MAX / 4);
         }
@@ -208,7 +215,11 @@ impl Drafts {
         if ["false", "none", "shipping"].iter().any(|word| cell("taxable").eq_ignore_ascii_case(word)) {
             draft.guesses.push(("vat", "none".to_owned()));
         }
-        draft.guesses.extend(layout.cell(row, "spare_name").map(|name| ("name", name.to_owned())));
+        match (layout.cell(row, "spare_name"), draft.cell_mut("name")) {
+            (Some(spare), Some(name)) if name.is_empty() => name.push_str(spare),
+            (Some(spare), None) => draft.guesses.push(("name", spare.to_owned())),
+            _ => (),
+        }
         draft.guesses.extend(self.heading.clone().map(|heading| ("group", heading)));
         if let Some(group) = draft.cell_mut("group") {
             if group.is_empty() && !cell("parent").is_empty() {

@@ -121,7 +121,11 @@ impl Reading {
                 let named = || cell::vat(&format!("{}%", percent_in(text).filter(|_| self.is_export)?)).ok();
                 Ok(put(&mut item.vat, cell::vat(text).or_else(|bad| named().ok_or(bad))?))
             }
-            "unit" => optional(text, cell::unit).map(|unit| put(&mut item.unit, unit.unwrap_or_default())),
+            "unit" => {
+                // Odoo may give the ID of a unit: uom.product_uom_kgm.
+                let text = text.split_once(".product_uom_").map_or(text, |(_, unit)| unit);
+                optional(text, cell::unit).map(|unit| put(&mut item.unit, unit.unwrap_or_default()))
+            }
             "barcodes" => self.set_barcodes(item, text, remarks).map(|()| false),
             "plu" => whole(text, u32::MAX).map(|plu| put(&mut item.plu, plu)),
             "group" => put_text(&mut item.group),

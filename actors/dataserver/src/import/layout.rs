@@ -42,8 +42,11 @@ const SYSTEMS: [System; 6] = [
     },
     System {
         name: WOOCOMMERCE,
-        signs: &["regular price|базовая цена|звичайна ціна|regulärer preis|precio normal", "type|тип|typ|tipo|id"],
-        columns: "spare_code: id\nrow_type: type|тип|typ|tipo\nparent: родительский|батьківський\n\
+        signs: &[
+            "regular price|базовая цена|звичайна ціна|regulärer preis|precio normal|tarif régulier|prezzo di listino|preço promocional",
+            "type|тип|typ|tipo|id",
+        ],
+        columns: "code: ref\nspare_code: id\nrow_type: type|тип|typ|tipo\nparent: родительский|батьківський\n\
                   taxable: tax status|статус налога|статус податку",
     },
     System {
@@ -64,6 +67,8 @@ const SYSTEMS: [System; 6] = [
 fn changes_meaning(field: &str, remark: &str) -> bool {
     let says = |words: &str| words.split('|').any(|word| remark.contains(word));
     match field {
+        // Shopify's free attributes, such as the age for which a toy is made.
+        _ if says("metafields") => true,
         "price" => {
             ["net", "old"].contains(&remark)
                 || says("cost|purchase|wholesale|excl|exvat|cents|per100")
@@ -74,6 +79,13 @@ fn changes_meaning(field: &str, remark: &str) -> bool {
         "shelf_life_days" => !says("day|дн|сут|діб"),
         _ => false,
     }
+}
+
+/// Whether the rest of a price's name, as a key, only gives the currency, or says "each" or "with VAT".
+fn is_price_detail(rest: &str) -> bool {
+    let words =
+        "in|rub|uah|eur|usd|gbp|each|perunit|incvat|inclvat|incltax|withvat|в|рублях|руб|грн|сндс|зпдв|за|1|шт|ед|од";
+    rest.is_empty() || words.split('|').any(|word| rest.strip_prefix(word).is_some_and(is_price_detail))
 }
 
 /// Whether a key is that of "Option 1 value", in one of the languages of Loyverse.
@@ -109,10 +121,13 @@ pub(crate) struct Layout {
     pub(crate) mapping: Mapping,
 }
 
-/// Each field with each of its names as a key, its own name first.
+/// Each field with each of its names as a key, its own name first unless the line gives it a later place.
 fn names(list: &'static str) -> impl Iterator<Item = (&'static str, String)> {
     let lines = list.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once(':'));
-    lines.flat_map(|(field, names)| [field].into_iter().chain(names.split('|')).map(move |name| (field, key(name))))
+    lines.flat_map(|(field, names)| {
+        let own = names.split('|').all(|name| name.trim() != field).then_some(field);
+        own.into_iter().chain(names.split('|')).map(move |name| (field, key(name)))
+    })
 }
 
 fn list_of(subject: Subject) -> &'static str {
@@ -135,7 +150,12 @@ pub(crate) fn recogniser(subject: Subject, map: &[String], remembered: &[Mapping
     let own = chosen.chain(remembered.iter().flat_map(|mapping| mapping.fields.keys().map(String::as_str)));
     let own = own.filter(|name| !name.starts_with('#')).map(key).filter(|name| !name.is_empty());
     let known: HashSet<String> = names(list_of(subject)).map(|(_, name)| name).chain(own).collect();
-    move |cell| known.contains(&key(cell)) || known.contains(&stem(cell))
+    let prices: Vec<String> = names(list_of(subject)).filter(|pair| pair.0 == "price").map(|pair| pair.1).collect();
+    move |cell| {
+        let key = key(cell);
+        let is_price = |name: &String| key.strip_prefix(name).is_some_and(is_price_detail);
+        known.contains(&key) || known.contains(&stem(cell)) || prices.iter().any(is_price)
+    }
 }
 
 /// The first 16 hex digits of the SHA-256 of `text`.
@@ -253,9 +273,11 @@ impl Layout {
         let lists = [system.map_or("", |system| system.columns), list_of(view.subject)];
         for (field, name) in lists.into_iter().flat_map(names) {
             let is_other = |at: usize| changes_meaning(field, keys[at].trim_start_matches(&name));
-            let fits = |at: &usize| (keys[*at] == name || stems[*at] == name && !is_other(*at)) && self.is_free(*at);
-            let mut fitting: Vec<usize> = (0..keys.len()).filter(fits).collect();
-            fitting.sort_by_key(|at| keys[*at] != name);
+            let is_price = |at: usize| field == "price" && keys[at].strip_prefix(&name).is_some_and(is_price_detail);
+            let fits = |at: &usize| keys[*at] == name || stems[*at] == name && !is_other(*at) || is_price(*at);
+            let mut fitting: Vec<usize> = (0..keys.len()).filter(fits).filter(|at| self.is_free(*at)).collect();
+            let is_retail = |at: usize| ["retail", "розн", "роздр"].iter().any(|word| keys[at].contains(word));
+            fitting.sort_by_key(|at| (keys[*at] != name, !is_retail(*at)));
             for at in fitting {
                 let Some(&(_, first)) = self.places.iter().find(|(known, _)| *known == field) else {
                     self.assign(field, at);
@@ -277,6 +299,9 @@ impl Layout {
                 _ if self.has("handle") && is_option_value(key) => "option",
                 "id" if system.is_none() && !self.has("code") && !self.has("barcodes") => "code",
                 "description" if system.is_none() && !self.has("name") => "spare_name",
+                "наименованиеполное" | "полноенаименование" | "повненайменування" => {
+                    "spare_name"
+                }
                 _ if !self.has("vat") && super::drafts::tax_of_column(&header[at]).is_some() => "tax",
                 _ => continue,
             };

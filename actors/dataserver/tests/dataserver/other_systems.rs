@@ -140,3 +140,35 @@ async fn a_known_name_with_another_unit_is_ignored() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn the_selling_price_is_found_among_others() {
+    for (header, unit) in [
+        ("default_code;name;price;list_price;uom_id/id", "uom.product_uom_kgm"),
+        ("Part Number;Description;DDP;SRP, US;Unit", "kg"),
+        ("SKU;Name;Price;New price;Unit", "kg"),
+        ("SKU;Name;Age (product.metafields.custom.age);Price in EUR;Unit", "kg"),
+        ("Код;ТМЦ;Цена без НДС руб.;Цена за 1 ед. с НДС руб.;Ед.", "кг"),
+        ("Номенклатура.Код;Ценовая группа/ Номенклатура;Дилер;Розничные;\n;;Цена;Цена;Ед.", "кг"),
+    ] {
+        at_hq(async |hq| {
+            hq.load(&format!("{header}\n1;Feta;3;5;{unit}\n")).await;
+            let Item { name, price, unit, min_age, .. } = hq.items().await.remove(0);
+            assert_eq!(format!("{name} {price} {} {min_age:?}", word_of(&unit)), "Feta 5.00 kg None", "{header}");
+        })
+        .await;
+    }
+}
+
+#[tokio::test]
+async fn narrow_rows_of_woocommerce_and_gaps_of_1c_stop_nothing() {
+    let header = "ID,Type,SKU,Name,Regular price,Position,Meta: a\n";
+    at_hq(async |hq| {
+        assert_eq!(hq.import(format!("{header}5,simple,A,Sock\n").as_bytes(), false).await.bad_rows, 1, "cut off");
+        hq.load(&format!("{header}5,simple,A,Sock,3,0\n")).await;
+        hq.load("Код;Наименование;Наименование полное;Розничная\n;;;(с налогами)\nB;;Гайка М6;2\n").await;
+        let items = hq.items().await.into_iter().map(|item| format!("{} {}", item.name, item.price));
+        assert_eq!(items.collect::<Vec<_>>(), ["Sock 3.00", "Гайка М6 2.00"]);
+    })
+    .await;
+}

@@ -1,4 +1,4 @@
-//! Measures a workbook before it is parsed: a small file can unpack to more than the memory holds.
+//! Measures an XLSX workbook before it is parsed: a small file can unpack to more than the memory holds.
 
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
@@ -8,7 +8,7 @@ use domain::validation::Mistake;
 use zip::ZipArchive;
 
 use super::damaged;
-use crate::{ROW_BYTES_MAX, too_large};
+use crate::ROW_BYTES_MAX;
 
 /// All XML of a workbook: a million rows of a dozen cells.
 const UNPACKED_BYTES_MAX: u64 = 512 << 20;
@@ -16,9 +16,6 @@ const UNPACKED_BYTES_MAX: u64 = 512 << 20;
 const TEXTS_MAX: Size = Size { bytes: 128 << 20, tags: 16_000_000 };
 /// Styles and the list of worksheets, which take much more memory than their XML.
 const STRUCTURE_MAX: Size = Size { bytes: 32 << 20, tags: 500_000 };
-const XLS_BYTES_MAX: u64 = 32 << 20;
-/// Rows times columns over all worksheets of an XLS file, where an empty cell takes memory too.
-const XLS_CELLS_MAX: usize = 2_000_000;
 
 struct Size {
     bytes: u64,
@@ -61,35 +58,4 @@ fn check_part(part: impl Read, max: &Size) -> Result<(), Mistake> {
         require!(text_bytes <= ROW_BYTES_MAX, "", "bad-sheet-line-length", max = ROW_BYTES_MAX >> 20);
         input.consume(length);
     }
-}
-
-pub(super) fn check_xls(file: &File, bytes: u64) -> Result<(), Mistake> {
-    /// Records that begin with a row and a column: Formula, RString, LabelSst, Number, Label, BoolErr, RK.
-    const CELLS: [usize; 7] = [0x06, 0xD6, 0xFD, 0x203, 0x204, 0x205, 0x27E];
-    /// MulRk, which ends with its last column.
-    const NUMBERS: usize = 0xBD;
-    const END_OF_SHEET: usize = 0x0A;
-
-    if bytes > XLS_BYTES_MAX {
-        return Err(too_large(XLS_BYTES_MAX));
-    }
-    let mut container = cfb::CompoundFile::open(BufReader::new(file)).map_err(damaged)?;
-    let stream = container.open_stream("Workbook").or_else(|_| container.open_stream("Book")).map_err(damaged)?;
-    let mut records = Vec::new();
-    stream.take(XLS_BYTES_MAX).read_to_end(&mut records).map_err(damaged)?;
-    let word =
-        |at: usize| records.get(at..at + 2).map_or(0, |pair| usize::from(u16::from_le_bytes([pair[0], pair[1]])));
-    let (mut at, mut cells_before, mut rows, mut columns) = (0, 0, 0, 0);
-    while at < records.len() {
-        let (kind, body, end) = (word(at), at + 4, at + 4 + word(at + 2));
-        if kind == NUMBERS || CELLS.contains(&kind) {
-            rows = rows.max(word(body) + 1);
-            columns = columns.max(word(if kind == NUMBERS { end - 2 } else { body + 2 }) + 1);
-            require!(cells_before + rows * columns <= XLS_CELLS_MAX, "", "bad-sheet-unpacked");
-        } else if kind == END_OF_SHEET {
-            (cells_before, rows, columns) = (cells_before + rows * columns, 0, 0);
-        }
-        at = end;
-    }
-    Ok(())
 }

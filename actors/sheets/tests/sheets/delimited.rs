@@ -64,6 +64,9 @@ fn rows_are_split_and_numbered_as_in_a_spreadsheet() {
         ("Price, list, May;;\n;;\n;code;name;\n;1;a;\n;code;name;\n", "|code|name 4:|1|a"),
         ("Code;Name;Retail\n;;Price\n1;a;2\n", "Code|Name|Price 3:1|a|2"),
         ("Code;Details;\n;Name;Price\n1;a;2\n", "Code|Name|Price 3:1|a|2"),
+        ("Name;Trade;Retail\n;RUB;RUB\n;Price;Price\na;1;2\n", "Name|Price (Trade)|Price (Retail) 4:a|1|2"),
+        ("Code;Name;Price, EUR\n;;Price\n1;a;2\n", "Code|Name|Price, EUR 3:1|a|2"),
+        ("Code;Name;Price;Note\nA;a;;\n;;;name\n", "Code|Name|Price|Note 2:A|a 3:|||name"),
         ("Title\nx;y;z\n1;a,b,c,d,e;2\n", "x|y|z 3:1|a,b,c,d,e|2"),
         ("code\n1\n", "code 2:1"),
         ("code,name\n1,\"a\n2,b\n", "bad-sheet-quote"),
@@ -98,6 +101,7 @@ fn columns_are_found_by_their_aliases() {
     let header = ["Min. Age", "Price [A]", "Price [B]", "ЦЕНА, руб."].map(String::from);
     assert_eq!(find_column(&header, &["min_age"]), Ok(Some(0)));
     assert_eq!(find_column(&header, &["цена", "price"]), Ok(Some(3)));
+    assert_eq!(find_column(&["Цiна".into()], &["ціна"]), Ok(Some(0)), "with the Latin i of cp866");
     assert_eq!(find_column(&header, &["vat"]), Ok(None));
     assert_eq!(find_column(&header, &["price"]).unwrap_err().key, "bad-column-twice");
 }

@@ -41,23 +41,49 @@ fn xlsx_cells_are_read_as_they_are_shown() {
     assert_eq!(named("Other").err().unwrap().key, "bad-sheet-name");
 }
 
+fn record(kind: u16, body: &[u8]) -> Vec<u8> {
+    [&kind.to_le_bytes(), &(body.len() as u16).to_le_bytes(), body].concat()
+}
+
+/// `version` is 5 for Excel 95 and 6 for later ones.
+fn xls_of(version: u8, styles: &[Vec<u8>], cells: &[Vec<u8>]) -> Vec<u8> {
+    let begin = |kind: u8| record(0x809, &[&[0, version, kind, 0][..], &[0; 12]].concat());
+    let name: &[u8] = if version == 5 { b"\x01A" } else { b"\x01\0A" };
+    let globals = |sheet_at: u8| {
+        [begin(5), styles.concat(), record(0x85, &[&[sheet_at, 0, 0, 0, 0, 0], name].concat()), record(0x0A, &[])]
+            .concat()
+    };
+    let stream = [globals(globals(0).len() as u8), begin(0x10), cells.concat(), record(0x0A, &[])];
+    let mut container = cfb::CompoundFile::create(Cursor::new(Vec::new())).unwrap();
+    container.create_stream("Workbook").unwrap().write_all(&stream.concat()).unwrap();
+    container.into_inner().into_inner()
+}
+
 /// A BIFF8 workbook with a header in row 2, and 89.9 in the given cell.
 fn xls(row: u16, column: u16) -> Vec<u8> {
-    let record = |kind: u16, body: &[u8]| [&kind.to_le_bytes(), &(body.len() as u16).to_le_bytes(), body].concat();
-    let begin = |kind: u8| record(0x809, &[&[0, 6, kind, 0][..], &[0; 12]].concat());
     let label = |column: u16, text: &str| {
         let head = [1, column, 0, text.chars().count() as u16].map(u16::to_le_bytes).concat();
         record(0x204, &[head, vec![1], text.encode_utf16().flat_map(u16::to_le_bytes).collect()].concat())
     };
     let number =
         record(0x203, &[&[row, column, 0].map(u16::to_le_bytes).concat()[..], &89.9_f64.to_le_bytes()].concat());
-    let globals =
-        |sheet_at: u8| [begin(5), record(0x85, &[sheet_at, 0, 0, 0, 0, 0, 1, 0, b'A']), record(0x0A, &[])].concat();
-    let stream =
-        [globals(globals(0).len() as u8), begin(0x10), label(1, "Код"), label(2, "Цена"), number, record(0x0A, &[])];
-    let mut container = cfb::CompoundFile::create(Cursor::new(Vec::new())).unwrap();
-    container.create_stream("Workbook").unwrap().write_all(&stream.concat()).unwrap();
-    container.into_inner().into_inner()
+    xls_of(6, &[], &[label(1, "Код"), label(2, "Цена"), number])
+}
+
+#[test]
+fn xls_numbers_keep_their_zeros_and_percent_signs() {
+    let style = |format: u8| record(0xE0, &[&[0, 0, format][..], &[0; 17]].concat());
+    let styles = [record(0x41E, b"\xa4\0\x05\0\x0000000"), style(0), style(0xA4), style(9)];
+    // One record with the whole number 7 in style 1, and 20 hundredths in style 2.
+    let numbers = [0, 0, 1, 7 * 4 + 2, 0, 2, 20 * 4 + 3, 0, 1].map(u16::to_le_bytes).concat();
+    assert_eq!(table(xls_of(6, &styles, &[record(0xBD, &numbers)])), "00007|20%");
+}
+
+#[test]
+fn an_old_xls_without_a_code_page_is_cyrillic() {
+    let cells = [record(0x204, b"\0\0\0\0\0\0\x03\0\xca\xee\xe4")];
+    assert_eq!(table(xls_of(5, &[], &cells)), "Код");
+    assert_eq!(table(xls_of(5, &[record(0x42, &1252_u16.to_le_bytes())], &cells)), "Êîä");
 }
 
 #[test]

@@ -46,6 +46,8 @@ async fn customers_are_previewed_and_get_their_balances_once() {
     assert_eq!(counts(&import(&office, "programme=1", FILE).await), "200: 1 new, 1 changed, 0 same");
     assert_eq!(counts(&import(&office, "programme=1", FILE).await), "200: 0 new, 0 changed, 2 same");
     assert_eq!(counts(&import(&office, "", "phone,card\n89161234567,101\n").await), "200: 0 new, 1 changed, 0 same");
+    let mobile = import(&office, "", "Phone,Mobile\n,'+79161234567\n").await;
+    assert_eq!(counts(&mobile), "200: 0 new, 0 changed, 1 same");
     for (number, wallet, balance) in
         [("101", "points", "1200.00"), ("00100", "prepaid", "50.50"), ("200", "points", "0.00")]
     {
@@ -119,6 +121,6 @@ async fn the_command_previews_beside_a_head_office_and_imports_into_a_stopped_on
     assert!(said(&import[..4]).contains("New: 1\nChanged: 1\n"));
     assert!(said(&["statement", "00100", "--wallet", "prepaid"]).ends_with("balance 50.50\n"));
     let listed = said(&["customer", "list", "--format", "csv"]);
-    assert!(listed.starts_with("customer,") && listed.contains("1,=Борис,"), "standard output is for programs");
+    assert!(listed.starts_with("customer,") && listed.contains("1,'=Борис,"), "standard output has no mark");
     said(&["verify"]);
 }

@@ -2,7 +2,7 @@
 
 use domain::validation::Mistake;
 use domain::{mistake, require};
-use sheets::{excerpt, find_column, key, stem};
+use sheets::{excerpt, find_column, is_named, key, stem};
 use strum::VariantArray;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::VariantArray, strum::IntoStaticStr, strum::EnumString)]
@@ -42,7 +42,7 @@ impl Field {
                 "cards|card number|card no|loyalty card|cards and phones|карта|номер карты|код карты|дисконтная карта|карта лояльности|картка|номер картки|дисконтна картка|barcode|штрихкод|customer code|reference id"
             }
             Field::Phone => {
-                "phones|phone number|mobile|mobile phone|telephone|tel|billing phone|телефон|тел|номер телефона|мобильный телефон|номер телефону|мобільний телефон"
+                "phones|phone number|mobile|mobile phone|telephone|telefon|tel|billing phone|телефон|тел|номер телефона|мобильный телефон|номер телефону|мобільний телефон"
             }
             Field::Birthday => {
                 "date of birth|birth date|dob|дата рождения|день рождения|дата народження|день народження"
@@ -103,6 +103,14 @@ pub(super) fn fields(header: &[String], mapping: &[(String, String)]) -> Result<
             && let Some(column) = find_column(&unmapped, &field.aliases())?
         {
             fields[column] = Some(field);
+        }
+    }
+    // A customer may have only the second of "Phone" and "Mobile".
+    for (field, name) in fields.iter_mut().zip(&unmapped) {
+        if field.is_none()
+            && is_named(name, &["mobile", "mobil", "mobile phone", "мобильный телефон", "мобільний телефон"])
+        {
+            *field = Some(Field::Phone);
         }
     }
     Ok(fields)
