@@ -17,6 +17,7 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use messages::v1::document::ShiftTotals;
+use messages::v1::view::TillMode;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
@@ -215,14 +216,14 @@ impl World {
         }
         for _ in 0..8 {
             let view = self.view(till).await;
-            let waits = matches!(
-                view.mode,
-                messages::v1::view::TillMode::WaitingForFiscal | messages::v1::view::TillMode::WaitingForTerminal
-            );
+            let waits = matches!(view.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal);
             let next = if waits {
                 json!({"do": "resume"})
             } else if view.lines.is_empty() && view.customer.is_none() {
                 return;
+            } else if view.kind == domain::receipt::ReceiptKind::Return && view.mode == TillMode::Paying {
+                // The bank does not take back a refund, so the rest must be paid too.
+                json!({"do": "pay", "tender": "cash", "amount": view.due})
             } else {
                 json!({"do": "cancel"})
             };

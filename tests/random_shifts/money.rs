@@ -36,6 +36,10 @@ const FIXTURE: &str = r#"
 {"do":"open_shift","store":"S2","till":2,"operator":"9","pin":"9999","float":"90000.00"}
 "#;
 const TILL: TillId = TillId(2);
+/// Points are earned, spent, put back and taken back; gift cards are loaded, spent and refunded.
+const MOVEMENTS: usize = 7;
+/// The long run. The short one ends after three rounds, or as soon after them as it has seen every movement.
+const ROUNDS_MAX: u32 = 31;
 
 /// A sale, and what has not gone back yet.
 struct Sale {
@@ -227,8 +231,8 @@ fn nobody_spends_more_than_was_given_and_every_refund_was_paid() {
     check_and(FIXTURE, async |chain| {
         let (mut random, mut store) = (StdRng::seed_from_u64(seed), super::store());
         let (mut balances, mut sales, mut seen) = Default::default();
-        for round in 0..effort::share(3, 31) {
-            let is_offline = round % 2 == 1;
+        for round in 1..=ROUNDS_MAX {
+            let is_offline = round % 2 == 0;
             chain.set_store_link(&store, !is_offline).await.expect("a link");
             let mut trade = Trade { chain, random, store, is_offline, balances, sales, seen };
             trade.compare().await;
@@ -240,9 +244,12 @@ fn nobody_spends_more_than_was_given_and_every_refund_was_paid() {
             }
             trade.compare().await;
             Trade { random, store, balances, sales, seen, .. } = trade;
+            if round >= effort::share(3, ROUNDS_MAX) && !is_offline && seen.len() == MOVEMENTS {
+                break;
+            }
         }
         println!("{seen:?}");
-        assert!(seen.len() >= 6, "points and gift cards were given, spent and returned: {seen:?}");
+        assert_eq!(seen.len(), MOVEMENTS, "points and gift cards were given, spent and returned: {seen:?}");
         for sale in sales.iter().filter(|sale| sale.pieces.is_empty() && !sale.loads) {
             assert!(sale.open.values().all(|open| open.is_zero()), "all goods came back, but not {:?}", sale.open);
         }

@@ -3,7 +3,7 @@
 use backoffice::reports::{Arguments, find};
 use web::report::render;
 
-use crate::sandbox::check_and;
+use crate::sandbox::{check, check_and};
 
 #[test]
 fn the_head_office_agrees_after_split_refunds_an_exchange_and_a_correction() {
@@ -41,5 +41,25 @@ fn the_head_office_agrees_after_split_refunds_an_exchange_and_a_correction() {
             assert!(!checks.is_empty() && checks.iter().all(|row| row.to_string().contains("\"ok\"")), "{checks:?}");
             assert!(backoffice::incidents::newest(&database, None, 10).await.expect("incidents").is_empty());
         },
+    );
+}
+
+#[test]
+fn a_waiting_return_is_refused_once_another_till_has_taken_the_goods() {
+    check(
+        r#"
+{"do":"sell","code":"PASTE"}
+{"do":"pay","id":"sold","tender":"card","amount":"100.00"}
+{"do":"settle"}
+{"do":"device","device":"terminal","fault":"declined"}
+{"do":"return","of":"@sold","lines":[],"tender":"card","expect":{"ok":false,"error.code":"terminal"}}
+{"do":"device","device":"terminal","fault":"none"}
+{"do":"open_shift","till":2,"operator":"9","pin":"9999","float":"5000.00"}
+{"do":"return","of":"@sold","lines":[],"tender":"cash"}
+{"do":"settle"}
+{"do":"return","till":1,"of":"@sold","lines":[],"tender":"card","expect":{"ok":false,"error.code":"return_too_much"}}
+{"do":"pay","tender":"card","amount":"100.00","expect":{"ok":false,"error.code":"return_too_much"}}
+{"do":"cancel","approver":"9"}
+"#,
     );
 }

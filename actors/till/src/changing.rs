@@ -22,6 +22,7 @@ pub(crate) async fn change(
     input: Input,
 ) -> Result<TillReply, TillError> {
     books.may_sell()?;
+    books.require_no_correction()?;
     // Refuse an invalid change before prompting anybody.
     let after = books.after_input(&input)?;
     if let (Input::Void { .. }, Some(receipt)) = (&input, books.receipt()) {

@@ -20,6 +20,16 @@ use crate::store::{self, Changes};
 use crate::till::Till;
 use crate::{finding, unsettled, wire};
 
+impl Books {
+    /// The return of a correction must keep all its lines, since the new sale has them all.
+    pub(crate) fn require_no_correction(&self) -> Result<(), TillError> {
+        match self.desk().linked.as_deref() {
+            Some(linked) if linked.opening.kind == ReceiptKind::Sale => Err(refused(Refusal::ReceiptOpen)),
+            _ => Ok(()),
+        }
+    }
+}
+
 impl Till {
     pub(crate) async fn correct_tender(
         &mut self,

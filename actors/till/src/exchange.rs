@@ -8,7 +8,6 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::{Input, LineSource, Receipt, ReceiptKind, State, Tender};
 use domain::refusal::Refusal;
-use domain::returns;
 use domain::tender::TenderKind;
 use messages::v1::till::{ReturnLine, TillError, TillReply};
 use messages::v1::view::ExchangeShown;
@@ -20,7 +19,7 @@ use crate::draft::Draft;
 use crate::finding::sale;
 use crate::linked::Linked;
 use crate::refunds::cash_of;
-use crate::returns::{AS_PAID, permit_return};
+use crate::returns::{AS_PAID, permit_return, still_returnable};
 use crate::selling::identify;
 use crate::staff::noted_grants;
 use crate::store::Changes;
@@ -118,10 +117,8 @@ impl Till {
         let credit = self.books.credit();
         let mut cash = back.receipt.due() - credit;
         if let Some(of) = back.receipt.opening().of {
-            // Another till may have taken the goods back since.
             let found = sale(&self.books, of).await?;
-            let lines = back.receipt.live_lines().filter_map(|line| Some((line.of_line?, line.quantity)));
-            returns::by_line(&mut wire::sold(&found), &lines.collect::<Vec<_>>()).map_err(refused)?;
+            still_returnable(Some(&back.receipt), &found)?;
             cash = cash_of(&self.refundable(&found).await?.plan(AS_PAID, cash).map_err(refused)?);
         }
         let books = &mut self.books;

@@ -15,7 +15,6 @@ use crate::books::{Books, refused};
 use crate::desk::Record;
 use crate::dialogue::Answers;
 use crate::draft::Draft;
-use crate::finding::sale;
 use crate::paying::due_by;
 use crate::store::Changes;
 use crate::till::Till;
@@ -84,12 +83,8 @@ impl Till {
             None => done.map(|reply| self.dialogue.with_sale(reply)),
             Some(command) => {
                 self.devices.trouble = None;
-                let back = self.books.receipt().filter(|receipt| receipt.customer().is_some());
-                if let Some(of) = back.and_then(|back| back.opening().of)
-                    && let Ok(found) = sale(&self.books, of).await
-                {
-                    // For the balance of points on the return.
-                    self.accounts.owner_of(&self.books, &found).await;
+                if let Some(number) = self.books.receipt().and_then(Receipt::customer) {
+                    self.accounts.fetch_balances(&self.books, number.to_owned()).await;
                 }
                 let second = Box::pin(self.run(command, Answers::default())).await?;
                 let first = done?;

@@ -5,7 +5,7 @@ use domain::receipt::{AskedFor, Input, Line, Proof, Receipt, ReceiptKind, State,
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use domain::rounding::CashRounding;
-use domain::tender::TenderKind;
+use domain::tender::{TenderKind, Wallet};
 use messages::v1::settings::CashRules;
 use messages::v1::till::{TillError, TillReply};
 
@@ -124,9 +124,11 @@ impl Till {
     pub(crate) async fn take_out(&mut self, line: u32) -> Result<TillReply, TillError> {
         self.device_did_nothing().await?;
         let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NothingWaits)) };
-        if self.books.desk().linked.is_some() && receipt.opening().kind == ReceiptKind::Return {
-            // The new sale of a correction has all the lines.
-            return Err(refused(Refusal::ExchangeOpen));
+        self.books.require_no_correction()?;
+        let moves_points = receipt.movements().iter().any(|moved| moved.wallet == Wallet::Points);
+        if receipt.opening().of.is_some() && moves_points && receipt.to_reverse().is_none() {
+            // Its points were settled for all the lines, and it can be cancelled and made again.
+            return Err(refused(Refusal::PaymentBegun));
         }
         let by = receipt.gives_back(line).map_err(refused)?;
         let by = by.map(|(place, tender, amount)| (place, tender.clone(), amount));

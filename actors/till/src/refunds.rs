@@ -14,10 +14,11 @@ use messages::v1::receipt::{self as v1, FoundReceipt};
 use messages::v1::requests::SaleBy;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::accounts::{permit_given, put_back_left, refund_to_account, settle, settling};
+use crate::accounts::{permit_given, refund_to_accounts, settle, settling};
 use crate::books::{Books, not_read, refused};
 use crate::finding::{ask_above, sale};
 use crate::paying::SEEN_ON_SLIP;
+use crate::returns::still_returnable;
 use crate::store::{self, Changes};
 use crate::till::Till;
 use crate::wire::sold;
@@ -54,6 +55,7 @@ impl Till {
             }
             found => found?,
         };
+        still_returnable(self.books.receipt(), &found)?;
         let left = self.refundable(&found).await?;
         let mut parts = left.only_to(tender.kind, tender.amount).map_err(refused)?;
         parts.iter_mut().for_each(|part| part.number.clone_from(&tender.number));
@@ -78,25 +80,12 @@ impl Till {
                     return Ok(reply);
                 }
             } else {
-                pay_without_terminal(&mut self.books, found, Tender { proof: None, ..part }).await?;
+                for tender in refund_to_accounts(&self.books, found, Tender { proof: None, ..part }).await? {
+                    self.books.record(&Input::Tender { tender, rounding: None }).await?;
+                }
             }
         }
         self.paid_or_paying().await
-    }
-}
-
-/// Adds `part` as one tender, or as one for each account that it goes back to.
-async fn pay_without_terminal(books: &mut Books, found: &FoundReceipt, mut part: Tender) -> Result<(), TillError> {
-    loop {
-        let room = put_back_left(books, found, part.kind).await?;
-        let amount = if part.number.is_none() && room.is_positive() { part.amount.min(room) } else { part.amount };
-        let to_account = refund_to_account(books, found, part.kind, part.number.as_deref(), amount).await?;
-        let tender = to_account.unwrap_or_else(|| Tender { amount, ..part.clone() });
-        books.record(&Input::Tender { tender, rounding: None }).await?;
-        part.amount -= amount;
-        if part.amount.is_zero() {
-            return Ok(());
-        }
     }
 }
 

@@ -49,6 +49,7 @@ impl Till {
         let Some(due) = self.books.receipt().map(Receipt::due) else {
             return Box::pin(self.begin_return(&found, &lines, kind, Changes::default())).await;
         };
+        still_returnable(self.books.receipt(), &found)?;
         let left = self.refundable(&found).await?;
         let Till { books, accounts, .. } = self;
         let settling = settling(books, accounts, &found).await;
@@ -119,6 +120,14 @@ impl Till {
         let refund = back.tenders().iter().chain(&parts).filter(|part| part.amount.is_positive()).map(wire::tender);
         Ok(TillReply { refund: Some(refund.collect()), ..TillReply::default() })
     }
+}
+
+/// Refuses a waiting return whose goods another till has taken back since. Once its refund has begun it must finish.
+pub(crate) fn still_returnable(back: Option<&Receipt>, found: &FoundReceipt) -> Result<(), TillError> {
+    let unpaid = back.filter(|back| back.paid().iter().all(|(kind, _)| *kind == TenderKind::Points));
+    let lines = unpaid.into_iter().flat_map(Receipt::live_lines);
+    let asked: Vec<_> = lines.filter_map(|line| Some((line.of_line?, line.quantity))).collect();
+    returns::by_line(&mut sold(found), &asked).map(drop).map_err(refused)
 }
 
 /// The rights that a return against a sale needs, however it is paid.

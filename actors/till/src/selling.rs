@@ -107,6 +107,10 @@ impl Till {
         unit: Option<UnitCode>,
     ) -> Result<TillReply, TillError> {
         let Till { books, devices, dialogue, participants, .. } = self;
+        if books.receipt().is_some_and(|receipt| receipt.opening().of.is_some()) {
+            // The return of a sale stays open when its refund fails. It must not take goods that were never sold.
+            return Err(refused(Refusal::ReceiptOpen));
+        }
         if !line.price.is_zero() && item.as_ref().is_none_or(|item| !item.gift_card) {
             // The commit would refuse it too, but only after the cashier was asked for an age or a supervisor.
             books.require_vat_rate(&line.code, &line.name, line.vat_rate).await?;

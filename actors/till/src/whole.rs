@@ -10,7 +10,7 @@ use domain::tender::TenderKind;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::till::{TillError, TillReply, WholeLine, WholeReceipt};
 
-use crate::accounts::{customer_digits, permit_given_by, refund_to_account, settles};
+use crate::accounts::{customer_digits, permit_given_by, refund_to_accounts, settles};
 use crate::books::{Books, not_read, refused};
 use crate::counter::fiscal;
 use crate::desk::SignedOn;
@@ -127,7 +127,7 @@ impl Till {
     }
 }
 
-/// The tenders of a return, one per kind. A card or an account that paid gets no more than is left of its payment.
+/// The tenders of a return. A card or an account that paid gets no more than is left of its payment.
 async fn refunds(books: &Books, found: &FoundReceipt, tenders: Vec<Tender>) -> Result<Vec<Tender>, TillError> {
     let (sale, left) = (&found.receipt, refundable(books, found).await?);
     let mut refunds: Vec<Tender> = Vec::new();
@@ -138,18 +138,19 @@ async fn refunds(books: &Books, found: &FoundReceipt, tenders: Vec<Tender>) -> R
             None => refunds.push(tender),
         }
     }
-    for refund in &mut refunds {
+    let mut parts = Vec::new();
+    for refund in refunds {
         let (kind, amount) = (refund.kind, refund.amount);
         if kind.is_electronic() && sale.tenders.iter().any(|paid| paid.tender == kind) {
             left.only_to(kind, amount).map_err(refused)?;
         }
-        if was_debited(sale, kind)
-            && let Some(to_account) = refund_to_account(books, found, kind, None, amount).await?
-        {
-            *refund = to_account;
-        }
+        parts.extend(if was_debited(sale, kind) {
+            refund_to_accounts(books, found, refund).await?
+        } else {
+            vec![refund]
+        });
     }
-    Ok(refunds)
+    Ok(parts)
 }
 
 async fn whole_lines(books: &Books, lines: Vec<WholeLine>) -> Result<Vec<NewLine>, TillError> {

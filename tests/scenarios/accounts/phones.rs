@@ -71,3 +71,41 @@ fn all_forms_of_a_phone_share_its_daily_limit() {
         assert_eq!(over.code(), "card_limit");
     });
 }
+
+#[test]
+fn an_undone_payment_frees_the_daily_limit_and_a_closed_one_does_not() {
+    let opened = step(json!({"do": "account", "card": STORED, "opening": {"prepaid": "500"}}));
+    check_and(&(opened + &goods(1)), async |chain| {
+        let limit = |root: &mut Root, _| root.update_customer(1, |boris| boris.cards[0].day_max = Some(10_000));
+        chain.hq().expect("hq").accounts().ask(Vec::new(), limit).await.expect("an answer").expect("limited");
+        let till = place("S1", 1);
+        let prepaid = async |amount: &str| ask(chain, &till, pay(TenderKind::Prepaid, amount, STORED)).await;
+        prepaid("60").await.expect("within the limit");
+        ask(chain, &till, TillCommand::UndoTender).await.expect("undone");
+        eventually("the whole limit", super::DEADLINE, async || prepaid("100").await.ok()).await;
+        chain.settle(super::DEADLINE).await.expect("settled");
+        ask(chain, &till, TillCommand::Scan { data: "BAG".to_owned(), quantity: None }).await.expect("sold");
+        assert_eq!(prepaid("0.01").await.expect_err("over it").code(), "card_limit");
+    });
+}
+
+#[test]
+fn a_refund_to_a_phone_covers_its_payments_in_every_form() {
+    check(
+        r#"
+{"do":"account","card":"+7 (916) 123-45-67","opening":{"prepaid":"500"}}
+{"do":"account","card":"5001","opening":{"gift":"500","prepaid":"500"}}
+{"do":"sell","code":"PASTE"}
+{"do":"pay","tender":"prepaid","amount":"30","number":"9161234567"}
+{"do":"pay","tender":"prepaid","amount":"40","number":"89161234567"}
+{"do":"pay","tender":"prepaid","amount":"20","number":"5001"}
+{"do":"pay","id":"a","tender":"gift","amount":"10","number":"5001"}
+{"do":"return","of":"@a","lines":[],"tender":"gift","expect":{"due":"90.00"}}
+{"do":"pay","tender":"prepaid","amount":"70.01","number":"+7 916 1234567","expect":{"ok":false,"error.code":"put_back_too_much"}}
+{"do":"pay","tender":"prepaid","amount":"70","number":"+7 916 1234567","expect":{"due":"20.00"}}
+{"do":"pay","tender":"prepaid","amount":"20","expect":{"receipt.total":"100.00"}}
+{"do":"settle"}
+{"do":"report","name":"account","args":{"card":"9161234567"},"expect":{"rows.0.balance":"500.00"}}
+"#,
+    );
+}

@@ -118,3 +118,29 @@ fn points_of_exchanged_goods_do_not_pay_for_the_new_ones() {
 fn the_first_customer_of_a_store_that_has_just_started_is_known() {
     check(&[rules(json!({}), json!({})), open_till("S2", 1), card(ANNA), goods(1), cash("a", "60")].concat());
 }
+
+#[test]
+fn a_line_that_leaves_a_return_moves_no_points() {
+    let steps = r#"
+{"do":"sell","code":"BAG"}
+{"do":"pay","id":"a","tender":"card","amount":"107"}
+{"do":"device","device":"fiscal","fault":"refuse:33"}
+{"do":"return","of":"@a","lines":[],"tender":"cash","expect":{"ok":false,"error.code":"waiting_for_fiscal"}}
+{"do":"device","device":"fiscal","fault":"none"}
+{"do":"take_out","line":1,"expect":{"ok":false,"error.code":"payment_begun"}}
+{"do":"cancel"}
+{"do":"device","device":"terminal","fault":"declined"}
+{"do":"return","of":"@a","lines":[],"tender":"card","expect":{"ok":false,"error.code":"terminal"}}
+{"do":"void","line":1}
+{"do":"pay","tender":"cash","amount":"7","expect":{"receipt.total":"7.00"}}
+"#;
+    let begun = [rules(json!({}), json!({})), open_till("S1", 2), goods(1), card(ANNA)].concat();
+    check(&(begun + steps + &has(ANNA, "60")));
+}
+
+#[test]
+fn a_corrected_sale_shows_the_same_balance() {
+    let expect = json!({"returned.points.balance": "50", "receipt.points.balance": "60"});
+    let correct = step(json!({"do": "correct_tender", "tender": "card", "expect": expect}));
+    check(&[rules(json!({}), json!({})), goods(1), card(ANNA), cash("a", "60"), correct, has(ANNA, "60")].concat());
+}

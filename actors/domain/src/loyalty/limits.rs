@@ -11,7 +11,7 @@ use crate::tender::Wallet;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CashierLimits {
-    /// Points given without a receipt.
+    /// Points given without a receipt. Tills give none; the field stays so that existing settings are accepted.
     pub by_hand_day_max: Option<Money>,
     /// Points put back by returns.
     pub put_back_day_max: Option<Money>,
@@ -25,7 +25,6 @@ pub struct CashierLimits {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SoFar {
-    pub by_hand: Money,
     pub put_back: Money,
     pub gift_load: Money,
     pub operations: u32,
@@ -34,15 +33,12 @@ pub struct SoFar {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum CashierOperation {
-    ByHand(Money),
     PutBack(Money),
     GiftLoad(Money),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LimitReached {
-    #[error("this cashier may give {left} more points by hand today: call a supervisor")]
-    ByHand { left: Money },
     #[error("this cashier may put back {left} more points today: call a supervisor")]
     PutBack { left: Money },
     #[error("this cashier may load {left} more on gift cards today: call a supervisor")]
@@ -78,7 +74,6 @@ pub fn within(limits: &CashierLimits, so_far: &SoFar, operation: CashierOperatio
     }
     let mut after = SoFar { operations: so_far.operations.saturating_add(1), ..*so_far };
     let (sum, amount, most) = match operation {
-        CashierOperation::ByHand(amount) => (&mut after.by_hand, amount, limits.by_hand_day_max),
         CashierOperation::PutBack(amount) => (&mut after.put_back, amount, limits.put_back_day_max),
         CashierOperation::GiftLoad(amount) => (&mut after.gift_load, amount, limits.gift_load_day_max),
     };
@@ -86,7 +81,6 @@ pub fn within(limits: &CashierLimits, so_far: &SoFar, operation: CashierOperatio
     let amount = amount.max(Money::ZERO);
     if let Some(left) = most.map(|most| (most - *sum).max(Money::ZERO)).filter(|left| amount > *left) {
         return Err(match operation {
-            CashierOperation::ByHand(_) => LimitReached::ByHand { left },
             CashierOperation::PutBack(_) => LimitReached::PutBack { left },
             CashierOperation::GiftLoad(_) => LimitReached::GiftLoad { left },
         });

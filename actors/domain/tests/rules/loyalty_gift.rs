@@ -70,20 +70,17 @@ fn a_phone_is_the_same_in_all_its_forms_and_never_another_number() {
 #[test]
 fn a_cashier_gives_so_much_of_a_day() {
     let limits = CashierLimits {
-        by_hand_day_max: Some(money("100")),
+        by_hand_day_max: None,
         put_back_day_max: Some(money("500")),
         gift_load_day_max: None,
         operations_day_max: Some(3),
     };
-    let first = within(&limits, &SoFar::default(), CashierOperation::ByHand(money("70"))).expect("70 of 100");
-    let more = within(&limits, &first, CashierOperation::ByHand(money("30.01")));
-    assert_eq!(more, Err(LimitReached::ByHand { left: money("30") }));
-    let second = within(&limits, &first, CashierOperation::PutBack(money("500"))).expect("all 500");
+    let first = within(&limits, &SoFar::default(), CashierOperation::PutBack(money("470"))).expect("470 of 500");
+    let more = within(&limits, &first, CashierOperation::PutBack(money("30.01")));
+    assert_eq!(more, Err(LimitReached::PutBack { left: money("30") }));
+    let second = within(&limits, &first, CashierOperation::PutBack(money("30"))).expect("all 500");
     let third = within(&limits, &second, CashierOperation::GiftLoad(money("100000"))).expect("no limit");
-    assert_eq!(
-        third,
-        SoFar { by_hand: money("70"), put_back: money("500"), gift_load: money("100000"), operations: 3 }
-    );
+    assert_eq!(third, SoFar { put_back: money("500"), gift_load: money("100000"), operations: 3 });
     let fourth = within(&limits, &third, CashierOperation::GiftLoad(money("1")));
     assert_eq!(fourth, Err(LimitReached::Operations { operations: 3 }));
 }

@@ -125,17 +125,22 @@ impl Accounts {
     pub(crate) async fn owner_of(&mut self, books: &Books, sale: &FoundReceipt) -> Option<Customer> {
         let sale = &sale.receipt;
         sale.accounts.iter().find(|operation| operation.wallet == Wallet::Points)?;
-        let number = sale.customer.clone()?;
-        let receipt = books.receipt().map(|receipt| receipt.opening().uid);
-        let question = IdentifyCustomer { number: number.clone(), receipt };
-        let unreported = recent(books, self.witness.told).await;
-        let identified = look_up(books.above.as_ref(), unreported, &question, COUNTER_DEADLINE).await?;
-        self.customer = Some(CustomerAnswered { sequence: sequence(books), number, identified: identified.clone() });
+        let identified = self.fetch_balances(books, sale.customer.clone()?).await?;
         books.shift().ok().filter(|shift| sale.business_day < shift.business_day)?;
         match identified {
             Identified::Customer(customer) if customer.online => Some(*customer),
             Identified::Customer(_) | Identified::Declined(_) => None,
         }
+    }
+
+    /// Looks up a customer and waits for the answer, so that the open or the next receipt can show the balance.
+    pub(crate) async fn fetch_balances(&mut self, books: &Books, number: String) -> Option<Identified> {
+        let receipt = books.receipt().map(|receipt| receipt.opening().uid);
+        let question = IdentifyCustomer { number: number.clone(), receipt };
+        let unreported = recent(books, self.witness.told).await;
+        let identified = look_up(books.above.as_ref(), unreported, &question, COUNTER_DEADLINE).await?;
+        self.customer = Some(CustomerAnswered { sequence: sequence(books), number, identified: identified.clone() });
+        Some(identified)
     }
 
     pub(super) fn is_asking_who(&self) -> bool {

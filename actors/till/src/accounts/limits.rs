@@ -43,6 +43,6 @@ pub(crate) async fn permit_given_by(
     }
     let Some(reached) = reached else { return Ok(Changes::default()) };
     tracing::info!(till = %books.settings.till, %operator, %reached, "a daily limit on account credits is exceeded");
-    let limits::SoFar { put_back, gift_load, operations, .. } = so_far;
+    let limits::SoFar { put_back, gift_load, operations } = so_far;
     books.permit(Asked::Given { put_back, gift_load, operations }).await
 }

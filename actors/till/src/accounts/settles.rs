@@ -8,8 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use domain::limits::AMOUNT_MAX;
-use domain::loyalty::{self, Award, Facts, Line as Goods, Programme, Sold};
+use domain::loyalty::{self, Award, Facts, Line as Goods, Programme, Sold, phone};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::account::{Lot, Movement, MovementKind, operation_of, points_of};
@@ -85,7 +84,9 @@ pub(crate) async fn settling(books: &Books, accounts: &mut Accounts, found: &Fou
 /// Commits the movements, and a points tender for the money withheld.
 pub(crate) async fn settle(books: &mut Books, settling: Settling) -> Result<(), TillError> {
     let Settling { movements, kept } = settling;
-    if movements.is_empty() && kept.is_zero() {
+    // The lines that moved points may have been voided since a refund failed.
+    let replaces = books.receipt().is_some_and(|back| *back.state() == State::Open && !back.movements().is_empty());
+    if movements.is_empty() && kept.is_zero() && !replaces {
         return Ok(());
     }
     let mut records = books.decide(&Input::Settle(movements))?;
@@ -139,48 +140,33 @@ fn earned_back(books: &Books, found: &FoundReceipt, now: &BTreeMap<u32, Quantity
     movements
 }
 
-/// A refund to an account that paid for the sale, up to the amount it paid. `None` if the tender involves no account.
-pub(crate) async fn refund_to_account(
+/// Splits a refund over the sale's payments from accounts of its kind and number, the last first. Refused if they have
+/// less left. A refund that involves no account stays as it is.
+pub(crate) async fn refund_to_accounts(
     books: &Books,
     found: &FoundReceipt,
-    kind: TenderKind,
-    number: Option<&str>,
-    amount: Money,
-) -> Result<Option<Tender>, TillError> {
-    let Some(wallet) = kind.wallet().filter(|wallet| *wallet != Wallet::Points) else { return Ok(None) };
-    let paid = paid_by(found, kind, number);
-    if paid.is_empty() {
-        // A promise to pay is not an account.
-        let no_account = wallet == Wallet::Credit;
-        let left = Money::ZERO;
-        return if no_account { Ok(None) } else { Err(refused(Refusal::PutBackTooMuch { left })) };
-    }
-    let mut all_left = Money::ZERO;
+    refund: Tender,
+) -> Result<Vec<Tender>, TillError> {
+    let wallet = refund.kind.wallet().filter(|wallet| *wallet != Wallet::Points);
+    let paid = paid_by(found, refund.kind, refund.number.as_deref());
+    // A promise to pay is not an account.
+    let is_promise = wallet == Some(Wallet::Credit) && paid_by(found, refund.kind, None).is_empty();
+    let Some(wallet) = wallet.filter(|_| !is_promise && refund.amount.is_positive()) else { return Ok(vec![refund]) };
+    let (mut parts, mut rest) = (Vec::new(), refund.amount);
     for operation in paid {
         let before = put_back_before(books, found, operation.operation).await?;
-        let left = operation.amount - before;
-        all_left += left;
-        if amount <= left {
+        let amount = rest.min(operation.amount - before);
+        if amount.is_positive() {
             let lots = Lot::last(&operation.lots, before, amount);
-            let movement = undoing(operation, wallet, MovementKind::PutBack, amount, lots);
-            let number = Some(operation.number.clone());
-            return Ok(Some(Tender { number, account: Some(Box::new(movement)), ..Tender::new(kind, amount) }));
+            let account = Some(Box::new(undoing(operation, wallet, MovementKind::PutBack, amount, lots)));
+            parts.push(Tender { number: Some(operation.number.clone()), account, ..Tender::new(refund.kind, amount) });
+            rest -= amount;
+        }
+        if rest.is_zero() {
+            return Ok(parts);
         }
     }
-    Err(refused(Refusal::PutBackTooMuch { left: all_left }))
-}
-
-/// The most that can be refunded to one account of this kind: the rest of the sale's last payment that is not fully
-/// refunded. Unlimited if no such account paid.
-pub(crate) async fn put_back_left(books: &Books, found: &FoundReceipt, kind: TenderKind) -> Result<Money, TillError> {
-    let mut left = AMOUNT_MAX;
-    for operation in paid_by(found, kind, None) {
-        left = operation.amount - put_back_before(books, found, operation.operation).await?;
-        if left.is_positive() {
-            break;
-        }
-    }
-    Ok(left)
+    Err(refused(Refusal::PutBackTooMuch { left: refund.amount - rest }))
 }
 
 /// How much of an operation earlier returns and this one have already refunded.
@@ -218,7 +204,7 @@ fn paid_by<'a>(found: &'a FoundReceipt, kind: TenderKind, number: Option<&str>) 
         operation.kind == MovementKind::Spend
             && wallet.is_some()
             && Some(operation.wallet) == wallet
-            && number.is_none_or(|number| operation.number == number)
+            && number.is_none_or(|number| phone::same(&operation.number, number))
     };
     found.receipt.accounts.iter().rev().filter(paid_so).collect()
 }

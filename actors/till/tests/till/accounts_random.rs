@@ -19,6 +19,8 @@ use crate::shop::{Counter, Shop, back, money, pay, sell};
 
 /// A failure names its seed: `TILL_SEED=7 cargo test --workspace --test till accounts_random` is the same again.
 const RECEIPTS: u32 = 60;
+/// A seed that has had fewer power cuts goes on.
+const CUTS_MIN: u32 = 3;
 const CODES: [&str; 6] = ["MILK", "COFFEE", "CHOC", "SHAMPOO", "BATT", "BEER"];
 const STEPS: [SagaStep; 7] = [
     SagaStep::AccountAsked,
@@ -37,7 +39,8 @@ struct Story<'a> {
     shop: &'a Shop,
     dice: Dice,
     cut: Arc<Mutex<Option<SagaStep>>>,
-    left: u32,
+    receipts: u32,
+    cuts: u32,
 }
 
 #[test]
@@ -54,13 +57,12 @@ fn processing_s20_random_receipts_give_back_exactly_what_they_took() {
             panic!("power cut at {step:?}");
         }
     })));
-    let mut story = Story { shop: &shop, dice: Dice(seed.max(1)), cut, left: RECEIPTS };
-    let mut cuts = 0;
+    let mut story = Story { shop: &shop, dice: Dice(seed.max(1)), cut, receipts: 0, cuts: 0 };
     while shop.run(async |counter| story.live(counter).await).is_err() {
-        cuts += 1;
+        story.cuts += 1;
         assert!(story.cut.lock().expect("free").is_none(), "the till died by itself");
     }
-    assert!(cuts > 2, "a test that tries nothing proves nothing");
+    assert!(story.cuts >= CUTS_MIN, "a test that tries nothing proves nothing");
 }
 
 impl Story<'_> {
@@ -69,10 +71,10 @@ impl Story<'_> {
         if counter.view().await.shift.is_none() {
             counter.open_shift("100000.00").await;
         }
-        while self.left > 0 {
+        while self.receipts < RECEIPTS || (self.cuts < CUTS_MIN && self.receipts < 10 * RECEIPTS) {
             self.ask(counter, TillCommand::Resume).await?.ok();
             self.ask(counter, TillCommand::Cancel).await?.ok();
-            self.left -= 1;
+            self.receipts += 1;
             self.break_something();
             let done = if self.dice.below(4) == 0 { self.goods_back(counter).await } else { self.sale(counter).await };
             self.heal();

@@ -10,7 +10,7 @@ use messages::v1::receipt::Receipt;
 use messages::v1::settings::{CashRules, Loyalty};
 use messages::v1::till::TillCommand;
 
-use crate::accounts::{burn, card, points, programme, settle, with_accounts};
+use crate::accounts::{burn, card, known, points, programme, settle, with_accounts};
 use crate::shop::{Shop, back, closed, money, pay, sell};
 
 fn shop(most: &str) -> Shop {
@@ -37,6 +37,7 @@ fn change_becomes_points_and_stays_in_the_drawer() {
         counter.sell("1", "MILK").await;
         assert_eq!(counter.refused(change("90.00")).await, "no_customer");
         counter.give(card()).await;
+        known(counter).await;
         for cash in ["89.90", "50.00", "0.00"] {
             let code = counter.refused(change(cash)).await;
             assert_eq!(code, "no_change_to_keep", "{cash}");

@@ -13,7 +13,7 @@ use till::SagaStep;
 
 use crate::accounts::{burn, card, gift, known, points, settle, with_accounts};
 use crate::agreement::agree;
-use crate::shop::{Counter, Shop, back, closed, money, pay, percent, tenders};
+use crate::shop::{Counter, Shop, back, closed, money, pay, percent, sell, tenders};
 
 const TO_CARD: TillCommand = TillCommand::CorrectTender { sequence: None, tender: Card };
 
@@ -205,5 +205,27 @@ fn an_exchange_takes_back_the_points_of_the_returned_goods() {
         let reply = counter.cash("90.00").await;
         let earned = [reply.receipt, reply.returned].map(|receipt| Some(receipt?.points?.earned));
         assert_eq!(earned, [Some(money("34.00")), Some(money("25.00"))]);
+    });
+}
+
+#[test]
+fn a_declined_refund_lets_no_goods_in_and_none_out_of_a_correction() {
+    let shop = Shop::new();
+    shop.run(async |counter| {
+        counter.open_shift("1000.00").await;
+        counter.sell("1", "COFFEE").await;
+        counter.sell("1", "BAG").await;
+        let of = closed(counter.give(pay(Card, "356.00")).await).uid;
+        shop.card.set_fault(Fault::Refuse(5));
+        assert_eq!(counter.refused(back(of, &[(2, "1")], Card)).await, "terminal");
+        assert_eq!(counter.refused(sell("1", "BATT")).await, "receipt_open");
+        counter.give(TillCommand::Cancel).await;
+        assert_eq!(counter.refused(TillCommand::CorrectTender { sequence: Some(1), tender: Cash }).await, "terminal");
+        for command in [sell("1", "BATT"), TillCommand::VoidLine { line: 2, quantity: None }] {
+            assert_eq!(counter.refused(command).await, "receipt_open");
+        }
+        shop.card.set_fault(Fault::None);
+        assert_eq!(pair(&counter.give(pay(Card, "356.00")).await), ["cash 356.00", "card 356.00"]);
+        agree(&shop, counter).await;
     });
 }

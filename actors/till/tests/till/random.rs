@@ -76,8 +76,13 @@ fn retail_s50_thirty_random_shifts_agree_everywhere() {
         }
     }));
     let mut story = Story { shop: &shop, dice: Dice(seed.max(1)), cut, sales: Vec::new(), acts_left: 0 };
+    let tried_enough = |cuts: u32| cuts > 5 && shop.fiscal_receipts().len() > 50;
     let mut cuts = 0;
-    for shift in 1..=SHIFTS {
+    for shift in 1..=10 * SHIFTS {
+        // A seed that has tried too little goes on.
+        if shift > SHIFTS && tried_enough(cuts) {
+            break;
+        }
         story.acts_left = ACTS;
         while shop.run(async |counter| story.live(counter).await).is_err() {
             cuts += 1;
@@ -85,7 +90,7 @@ fn retail_s50_thirty_random_shifts_agree_everywhere() {
         }
     }
     println!("{} receipts, {} charges, {cuts} power cuts", shop.fiscal_receipts().len(), shop.card.charges().len());
-    assert!(cuts > 5 && shop.fiscal_receipts().len() > 50, "a test that tries nothing proves nothing");
+    assert!(tried_enough(cuts), "a test that tries nothing proves nothing");
 }
 
 impl Story<'_> {

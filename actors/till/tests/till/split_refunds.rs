@@ -5,7 +5,7 @@ use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::rounding::Direction;
-use domain::tender::TenderKind::{Card, Cash, Qr};
+use domain::tender::TenderKind::{Card, Cash, Gift, Qr};
 use domain::tender::Wallet;
 use messages::v1::receipt::{FoundReceipt, Receipt, Tender};
 use messages::v1::settings::CashRules;
@@ -136,5 +136,21 @@ fn a_scan_picks_the_sold_line() {
         assert_eq!(counter.refused(pick("COFFEE")).await, "not_on_receipt");
         counter.give(back(of, &[(1, "2")], Cash)).await;
         assert_eq!(counter.refused(pick("MILK")).await, "not_on_receipt");
+    });
+}
+
+#[test]
+fn a_replayed_return_refunds_every_payment_of_a_gift_card() {
+    let shop = with_accounts(Shop::new());
+    shop.run(async |counter| {
+        counter.open_shift("0.00").await;
+        counter.sell("1", "COFFEE").await;
+        counter.give(gift("300.00")).await;
+        let of = Some(closed(counter.give(gift("49.00")).await).uid);
+        let (kind, refund) = (ReceiptKind::Return, vec![Tender::new(Gift, money("349.00"))]);
+        let whole = WholeReceipt { kind, lines: Vec::new(), tenders: refund, of, operator: None, customer: None };
+        assert_eq!(tenders(&closed(counter.give(TillCommand::Whole(whole)).await).tenders), "gift 49.00, gift 300.00");
+        settle(&shop, counter).await;
+        assert_eq!(balance(&shop, GIFT, Wallet::Gift, ROUBLES), money("1000.00"));
     });
 }

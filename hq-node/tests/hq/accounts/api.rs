@@ -446,3 +446,29 @@ async fn the_description_has_every_path_and_every_code() {
     }
     office.node.shutdown().await;
 }
+
+#[actix_web::test]
+async fn no_request_takes_more_than_the_daily_limit_of_its_card() {
+    let office = Office::open().await;
+    let anna = office.customer("Anna", "+7 916 123-45-67").await;
+    office.customer("Boris", "200").await;
+    let limited = office
+        .node
+        .accounts()
+        .ask(Vec::new(), move |root, _| root.update_customer(anna, |anna| anna.cards[0].day_max = Some(5_000)));
+    limited.await.unwrap().unwrap();
+    let topped_up = office.api(r#"topup t {"number":"9161234567","wallet":"prepaid","amount":"150.00"}"#).await;
+    assert!(topped_up.starts_with("200 "), "{topped_up}");
+    for (verb, who) in [
+        ("spend", r#""number":"89161234567""#),
+        ("hold", r#""number":"+79161234567""#),
+        ("transfer", r#""from":"9161234567","to":"200""#),
+    ] {
+        let line = |amount| format!(r#"{verb} {verb} {{{who},"wallet":"prepaid","amount":"{amount}"}}"#);
+        let over = office.api(&line("50.01")).await;
+        assert!(over.ends_with("operation_refused: The card may spend at most 50.00 a day."), "{verb}: {over}");
+        let within = office.api(&line("50.00")).await;
+        assert!(within.starts_with("200 "), "{verb}: {within}");
+    }
+    office.node.shutdown().await;
+}

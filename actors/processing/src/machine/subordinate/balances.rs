@@ -114,3 +114,50 @@ impl Subordinate {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use domain::ledger::transfer::Moment;
+    use messages::codec::to_body;
+    use serde_json::json;
+
+    use super::super::movement;
+    use super::*;
+    use crate::machine::Machine;
+    use crate::machine::log::End;
+    use crate::store::Row;
+
+    const NOW: Now = Now { moment: Moment { elapsed_ms: 0, day: 20_000 }, wall_ms: 0 };
+
+    /// A store that starts with these rows and a right to 100.00 of the wallet.
+    fn started(wallet: AccountId, rows: &[Row]) -> Subordinate {
+        let mut store = Subordinate::default();
+        rows.iter().for_each(|row| store.load_row(row).unwrap());
+        let id = OperationId::from_uuid(1 << 32).line(1);
+        let (tender, right) = (AccountId::house(AccountKind::TenderIn, 1, 1, 0), wallet.at(AccountKind::Escrow, 1));
+        assert!(store.book.post_one(movement(id, TransferCode::TopUp, tender, right, 10_000, 0), NOW).is_posted());
+        store.loaded();
+        store
+    }
+
+    #[test]
+    fn balances_of_an_earlier_version_are_raised_to_the_rights_once() {
+        let meta = json!({"me": 1, "inc": 0, "epoch": 0, "recover": false, "acked": End::default(), "next_waiting": 0});
+        let meta = Row { space: space::META, key: b"store".to_vec(), value: Some(to_body(&meta)) };
+        for (kind, stored, raised) in [
+            (AccountKind::Gift, 3_000, 10_000),
+            (AccountKind::Gift, 25_000, 25_000),
+            (AccountKind::Prepaid, 3_000, 3_000),
+        ] {
+            let wallet = AccountId::wallet(kind, 1, 7);
+            let told = Row { space: space::TOLD, key: wallet.0.to_be_bytes().to_vec(), value: Some(to_body(&stored)) };
+            let mut rows = vec![meta.clone(), told.clone()];
+            let mut store = started(wallet, &rows);
+            assert_eq!((store.balance(wallet), store.excess(wallet, NOW.moment.day)), (raised, 0));
+            rows.extend(store.book.take().rows);
+            assert_eq!(started(wallet, &rows).balance(wallet), raised, "the new balance was stored");
+            rows.push(told);
+            assert_eq!(started(wallet, &rows).balance(wallet), stored, "a balance that falls later stays low");
+        }
+    }
+}

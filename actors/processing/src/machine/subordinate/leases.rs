@@ -16,6 +16,7 @@ impl Subordinate {
         let started = *self.started_ms.get_or_insert(now.moment.elapsed_ms);
         for hold in self.book.ledger.due(now.moment, DUE_MAX) {
             self.book.expire(hold, now);
+            self.free_day(hold, 0);
         }
         if let Some(after) = self.policy.excuse_tills_after_ms
             && !self.trusted

@@ -1,5 +1,6 @@
 //! A card's daily limit and its PIN: each store keeps them for itself, so that both work offline.
 
+use domain::ledger::TransferId;
 use domain::ledger::transfer::Day;
 use messages::v1::accounts::DeclineCode;
 
@@ -28,15 +29,13 @@ impl Subordinate {
         // A replacement card keeps the hash that was made with the number of the card before it.
         if pin.is_some_and(|pin| customer.cards.iter().any(|card| pin_of(&card.number, pin) == kept)) {
             if wrong > 0 {
-                self.book.remove(space::LIMIT, &key);
-                self.limits.remove(&key);
+                self.add_used(key, -wrong);
             }
             return Ok(());
         }
         // A request without a PIN does not count as an attempt.
         if pin.is_some() {
-            self.book.put(space::LIMIT, &key, &(wrong + 1));
-            self.limits.insert(key, wrong + 1);
+            self.add_used(key, 1);
         }
         Err(DeclineCode::WrongPin)
     }
@@ -53,12 +52,33 @@ impl Subordinate {
         if used.saturating_add(amount) > max { Err(DeclineCode::CardLimit) } else { Ok(()) }
     }
 
-    pub(super) fn use_day(&mut self, customer: &Customer, number: &str, amount: i64, now: Now) {
+    /// Count a new hold in the card's daily limit.
+    pub(super) fn use_day(&mut self, customer: &Customer, number: &str, hold: TransferId, now: Now) {
         if customer.card(number).is_some_and(|card| card.day_max.is_some()) {
-            let key = day_key(number, now.moment.day);
-            let used = self.limits.get(&key).copied().unwrap_or(0).saturating_add(amount);
+            let amount = self.book.ledger.hold(hold).map_or(0, |hold| hold.amount);
+            let day = day_key(number, now.moment.day);
+            self.add_used([hold_prefix(hold), day.clone()].concat(), amount);
+            self.add_used(day, amount);
+        }
+    }
+
+    /// A hold has ended: only the `spent` part of it stays in the limit of the day on which it was placed.
+    pub(super) fn free_day(&mut self, hold: TransferId, spent: i64) {
+        let prefix = hold_prefix(hold);
+        let found = self.limits.range(prefix.clone()..).next().filter(|(key, _)| key.starts_with(&prefix));
+        if let Some((key, held)) = found.map(|(key, held)| (key.clone(), *held)) {
+            self.add_used(key[prefix.len()..].to_vec(), spent - held);
+            self.add_used(key, -held);
+        }
+    }
+
+    fn add_used(&mut self, key: Vec<u8>, amount: i64) {
+        let used = self.limits.remove(&key).unwrap_or(0).saturating_add(amount);
+        if used > 0 {
             self.book.put(space::LIMIT, &key, &used);
             self.limits.insert(key, used);
+        } else {
+            self.book.remove(space::LIMIT, &key);
         }
     }
 }
@@ -75,4 +95,9 @@ pub fn pin_of(number: &str, pin: &str) -> String {
 
 fn day_key(number: &str, day: Day) -> Vec<u8> {
     [b"card:", number.as_bytes(), b":", &day.to_be_bytes()].concat()
+}
+
+/// The key of an open hold is this, followed by the [`day_key`] in which it counts.
+fn hold_prefix(hold: TransferId) -> Vec<u8> {
+    [b"hold:".as_slice(), &hold.0.to_be_bytes()].concat()
 }

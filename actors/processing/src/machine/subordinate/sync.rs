@@ -303,8 +303,10 @@ impl Subordinate {
     fn drop_rights(&mut self, inc: u32, now: Now) {
         for right in self.book.accounts(|account| account.id.kind() == Some(AccountKind::Escrow)) {
             let about = |what: &[u8], of: u128| derived(now, &[what, &inc.to_le_bytes(), &of.to_le_bytes()]).line(1);
-            let holds: Vec<_> = self.book.ledger.holds(right).map(|(id, _)| id).collect();
-            for hold in holds {
+            let holds: Vec<_> = self.book.ledger.holds(right).map(|(id, hold)| (id, hold.amount)).collect();
+            for (hold, amount) in holds {
+                // Its receipt may still close.
+                self.free_day(hold, amount);
                 self.book.post_one(void(about(b"fence hold", hold.0), TransferCode::Fence, hold), now);
             }
             let lots: Vec<_> = self.book.ledger.lots(right).map(|lot| lot.slice).collect();

@@ -155,8 +155,7 @@ impl Subordinate {
         let hold = self.hold(asked, account, if asked.up_to { BALANCING } else { 0 });
         match self.book.post_one(hold, now) {
             code if code.is_posted() => {
-                let amount = self.book.ledger.hold(id).map_or(0, |hold| hold.amount);
-                self.use_day(&customer, number, amount, now);
+                self.use_day(&customer, number, id, now);
                 self.used_ms.insert(account.at(AccountKind::Escrow, self.me), now.moment.elapsed_ms);
                 Ok(self.approved(asked, customer.owner, account, online, now))
             }
@@ -228,6 +227,7 @@ impl Subordinate {
         let id = operation.line(HELD);
         if self.book.ledger.hold(id).is_some() {
             self.book.post_one(void(operation.line(3), TransferCode::Void, id), now);
+            self.free_day(id, 0);
         } else if self.book.ledger.known(id).is_none() {
             // Post an invalid hold: its refusal uses up the id for good.
             let clearing = AccountId::house(AccountKind::Clearing, 0, self.me, 0);
@@ -337,6 +337,7 @@ impl Subordinate {
         };
         let code = self.book.post_one(capture, now);
         assert!(code.is_posted(), "I10: what is held can be captured, but: {code}");
+        self.free_day(id.line(HELD), amount);
         let posted = &self.book.last_posting().expect("it was just posted").transfer;
         Some(Transfer {
             slices: posted.slices.clone(),
