@@ -192,6 +192,7 @@ fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language(
             day.a_return_and_an_exchange().await;
             day.a_badge_approves_and_cash_is_corrected_to_card().await;
             day.a_lost_answer_is_parked_and_settled_by_the_slip().await;
+            day.a_badge_unlocks().await;
             day.end().await;
         };
         tokio::join!(work(1, "en"), work(2, "ru"), work(3, "uk"));

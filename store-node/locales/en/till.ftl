@@ -307,7 +307,7 @@ restored-finished-receipt = The till restarted and asked the device: the last re
 restored-finished-operation = The till has restarted; the last operation is complete.
 restored-waiting-for-fiscal = The till was started again; the fiscal device does not answer yet.
 way-out = Esc = understood
-way-out-of-several = Esc = understood, { $n } to read
+way-out-of-several = Esc = understood, { $n } in all
 refusal-unknown-code = not in the catalogue, key it by hand
 refusal-bad-check-digit = misread code: scan it again
 refusal-not-for-sale = this code is not for sale
@@ -599,3 +599,5 @@ refusal-gift-card-expired = this gift card has expired
 refusal-gift-load-too-small = a gift card needs at least { $amount }
 refusal-gift-balance-too-high = a gift card holds at most { $amount }
 refusal-paper-ran-out = the receipt is closed, but the paper ran out: load more
+refusal-not-added-earlier = an earlier scan, NOT added
+refusal-short-barcode = that is an item's code. If you mean the number, add .00

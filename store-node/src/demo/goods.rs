@@ -99,6 +99,7 @@ pub(super) fn particular_items() -> Vec<Item> {
         },
         deposit,
         Item { open_price: Some([Money::from_minor(100), Money::from_minor(100_000)]), ..make(904, "Flowers", 100) },
+        Item { buy_back: true, ..make(906, "Empty bottle", 1_000) },
     ]
 }
 

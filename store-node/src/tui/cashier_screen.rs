@@ -37,6 +37,9 @@ use session::Session;
 /// Capacity of the scan channel from the mailbox to the session, which drains it at once.
 const SCANS_MAX: usize = 16;
 
+/// Longer than any code.
+const EVENTS_AT_ONCE_MAX: usize = 512;
+
 /// Finds goods by a text.
 pub type Finder = Arc<dyn Fn(String) -> BoxFuture<'static, Vec<Item>> + Send + Sync>;
 /// Returns the current value of a settings section; polled about once a second.
@@ -135,7 +138,7 @@ impl CashierScreen {
     ) -> ChildSpec<CashierScreen> {
         let wires = Wires { till, views, quit, options };
         let display = || Console::open().map(|console| Box::new(console) as Box<dyn Display>);
-        CashierScreen::child(path, wires, display, || EventStream::new().filter_map(heard).boxed_local())
+        CashierScreen::child(path, wires, display, || timed(EventStream::new()))
     }
 
     /// A screen without a terminal: keys come from a channel, frames go to what `display` makes.
@@ -182,10 +185,19 @@ impl CashierScreen {
     }
 }
 
+/// Events that wait together get one time, so a stall of this process while it reads them does not split a scan.
+fn timed(events: EventStream) -> Keys {
+    let stamp = |waiting: Vec<io::Result<Event>>| {
+        let now = Instant::now();
+        stream::iter(waiting.into_iter().filter_map(move |event| heard(event, now)))
+    };
+    events.ready_chunks(EVENTS_AT_ONCE_MAX).flat_map(stamp).boxed_local()
+}
+
 /// Keeps key and resize events, and drops the rest.
-async fn heard(event: io::Result<Event>) -> Option<io::Result<Heard>> {
+fn heard(event: io::Result<Event>, at: Instant) -> Option<io::Result<Heard>> {
     match event {
-        Ok(Event::Key(key)) => Some(Ok(Heard::Key(key, Instant::now()))),
+        Ok(Event::Key(key)) => Some(Ok(Heard::Key(key, at))),
         Ok(Event::Resize(..)) => Some(Ok(Heard::Resized)),
         Ok(Event::FocusGained | Event::FocusLost | Event::Mouse(_) | Event::Paste(_)) => None,
         Err(error) => Some(Err(error)),

@@ -182,11 +182,11 @@ fn message(message: &Message, area: Rect, box_end: u16, buffer: &mut Buffer) {
     let room = area.width.saturating_sub(width(&message.way_out) + 2);
     put_right(&message.way_out, area, 0, style, buffer);
     let line = format!("{mark} {}", message.text);
-    if width(&line) <= room {
+    if !line.contains('\n') && width(&line) <= room {
         return buffer.set_string(area.x, area.y, line, style);
     }
     buffer.set_string(area.x, area.y, format!("{mark} ▴"), style);
-    let rows = wrap(&message.text, area.width - 4);
+    let rows: Vec<String> = message.text.lines().flat_map(|text| wrap(text, area.width - 4)).collect();
     let height = u16::try_from(rows.len() + 2).unwrap_or(u16::MAX).min(box_end - 1);
     let place = Rect { y: box_end - height, height, ..area };
     Clear.render(place, buffer);

@@ -13,6 +13,7 @@ mod list;
 mod menu;
 mod page;
 mod payment;
+mod refusals;
 mod run;
 mod sale;
 mod search;
@@ -22,7 +23,6 @@ mod waiting;
 
 use domain::ids::ItemCode;
 use domain::reason::Reason;
-use domain::refusal::Facts;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -47,11 +47,9 @@ pub use list::{Choices, List, Purpose};
 pub use menu::{Menu, MenuRow, rows};
 pub use page::{Notice, Report};
 pub(super) use page::{Page, Question};
+pub use refusals::Refusal;
 pub use search::{FOUND_MAX, Search};
 pub use stage::Stage;
-
-/// Most unread refusals; in a longer run the oldest are dropped.
-pub const REFUSALS_MAX: usize = 20;
 
 /// A key press, a complete scan, or an answer of the catalogue.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -89,16 +87,6 @@ pub enum Failure {
     Till(#[from] TillError),
     #[error("the till: {0}")]
     Send(#[from] SendError),
-}
-
-/// An unread refusal. `text` is English; `code` selects the translation.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Refusal {
-    pub code: String,
-    pub text: String,
-    pub facts: Facts,
-    /// The code that was scanned or keyed.
-    pub subject: Option<String>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -254,7 +242,7 @@ impl Screen {
         }
         // A notice is newer than the refusals and covers them, so Esc uncovers them first.
         let covered = self.notice.take().is_some() && !self.refusals.is_empty();
-        if key.code == KeyCode::Esc && (covered || self.refusals.pop_back().is_some()) {
+        if key.code == KeyCode::Esc && (covered || self.dismiss()) {
             return None;
         }
         if control && matches!(key.code, KeyCode::Char('c' | 'q')) {
@@ -315,11 +303,8 @@ impl Screen {
             Stage::Form => return self.scan_on_form(data),
             Stage::Back => return self.scan_on_back(data),
             Stage::Sale => {}
-            Stage::Payment { begun: false } => {
-                // Another item changes the total, so the amount typed so far is discarded.
-                self.entry.clear();
-                self.page = Page::Base;
-            }
+            // Another item changes the total, so the amount typed so far is discarded.
+            Stage::Payment { begun: false } => self.entry.clear(),
             Stage::Report if view.mode == TillMode::Selling => self.page = Page::Base,
             Stage::Payment { begun: true } | Stage::Terminal { .. } => {
                 return self.refuse("scan_while_paying", Some(data));
@@ -363,21 +348,6 @@ impl Screen {
     fn send_scanned(&mut self, command: TillCommand) -> Option<Action> {
         self.by_hand = false;
         Some(Action::Send(command))
-    }
-
-    /// A refusal by the screen itself; even its English text comes from the locale files.
-    fn refuse(&mut self, code: &str, subject: Option<String>) -> Option<Action> {
-        self.show(Refusal { code: code.to_owned(), text: String::new(), facts: Facts::default(), subject });
-        Some(Action::Bell)
-    }
-
-    fn show(&mut self, refusal: Refusal) {
-        self.notice = None;
-        self.refusals.retain(|unread| *unread != refusal);
-        if self.refusals.len() == REFUSALS_MAX {
-            self.refusals.pop_front();
-        }
-        self.refusals.push_back(refusal);
     }
 }
 

@@ -6,15 +6,30 @@ use std::time::{Duration, Instant};
 use devices::scanner::WedgeSettings;
 use domain::barcode::expected_check_digit;
 use domain::tender::TenderKind;
+use messages::v1::catalogue::Item;
 use messages::v1::till::{Ask, TillCommand, TillReply};
 use messages::v1::view::{TillMode, TillView};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use store_node::tui::keys::parse;
+use store_node::tui::keys::{Keyboard, parse};
 use store_node::tui::screen::Input;
 use store_node::tui::wedge::Wedge;
 
-use super::fixture::{Fingers, SHORT_BARCODE, command, empty, found, money, quantity, sale, shop, two_items};
+use super::fixture::{Fingers, SHORT_BARCODE, command, empty, found, item, money, quantity, sale, shop, two_items};
+
+fn seeds(count: u64) -> impl Iterator<Item = u64> {
+    let set = std::env::var("OPENSTORE_TEST_SEED").ok().filter(|text| !text.is_empty());
+    let first: u64 = set.map_or(1, |text| text.parse().unwrap());
+    let times = if std::env::var_os("OPENSTORE_TEST_LONG").is_some() { 10 } else { 1 };
+    (0..count * times).map(move |n| first.wrapping_add(n))
+}
+
+/// Has every short code as a barcode, and those EAN-8 that only a catalogue can tell from a menu's digits and a round
+/// amount.
+fn catalogue(code: &str) -> Vec<Item> {
+    let known = code.len() < 6 || code == SHORT_BARCODE || (code.len() == 8 && code.ends_with("00"));
+    known.then(|| Item { barcodes: vec![code.into()], ..item("GUM", "Gum", "39") }).into_iter().collect()
+}
 
 fn gtin(random: &mut StdRng, begins: &str, digits: usize) -> String {
     let rest: String = (begins.len() + 1..digits).map(|_| random.random_range('0'..='9')).collect();
@@ -80,10 +95,10 @@ fn places() -> Vec<(TillView, &'static str)> {
 
 #[tokio::test]
 async fn no_digit_of_a_barcode_becomes_money_or_answers_a_question() {
-    for seed in 0..100 {
+    for seed in seeds(100) {
         let mut random = StdRng::seed_from_u64(seed);
         for (view, path) in places() {
-            let mut fingers = Fingers::on(view);
+            let mut fingers = Fingers { keyboard: Keyboard::of_cashier(catalogue), ..Fingers::on(view) };
             sent(&mut fingers, keys(path)).await;
             let code = any_code(&mut random);
             let end = ["<Enter>", "<Enter><Enter>", "<Enter><Ctrl+J>", "<Tab>"][random.random_range(0..4)];
@@ -109,7 +124,7 @@ async fn no_digit_of_a_barcode_becomes_money_or_answers_a_question() {
 
 #[tokio::test]
 async fn a_slow_barcode_is_sold_once_and_whole() {
-    for seed in 0..200 {
+    for seed in seeds(200) {
         let mut random = StdRng::seed_from_u64(seed);
         for (path, digits, pieces) in [("", 13, None), ("+", 8, None), ("+500", 13, None), ("3*", 13, Some("3"))] {
             let (mut fingers, data) = (Fingers::on(sale()), gtin(&mut random, "46", digits));
@@ -151,4 +166,37 @@ async fn a_barcode_without_its_enter_is_no_tender_and_a_long_amount_has_decimals
     assert_eq!(Fingers::on(sale()).refused("+001234<Enter>").await, ["code_not_number"]);
     let cash = TillCommand::Pay { tender: TenderKind::Cash, amount: money("46000019"), number: None };
     assert_eq!(Fingers::on(sale()).press("+46000019.00<Enter>*").await, [cash]);
+}
+
+#[tokio::test]
+async fn a_short_barcode_is_an_amount_only_with_decimals_or_a_tender_key() {
+    let fingers = || Fingers { keyboard: Keyboard::of_cashier(catalogue), ..Fingers::on(sale()) };
+    for keys in ["+731", "+4011", "+40112", "<F9>114011", "<F9>1140112", "<F5>44011"] {
+        assert_eq!(fingers().refused(&format!("{keys}<Enter><Enter>")).await, ["short_barcode"], "{keys}");
+    }
+    for (keys, amount) in [("+4011.00<Enter>", "4011"), ("+4011+", "4011"), ("+1000<Enter>", "1000")] {
+        let cash = TillCommand::Pay { tender: TenderKind::Cash, amount: money(amount), number: None };
+        assert_eq!(fingers().press(keys).await, [cash]);
+    }
+}
+
+#[tokio::test]
+async fn training_that_a_barcode_started_is_ended() {
+    let commands = Fingers::on(empty()).press("<F9>8712345678906<Enter>").await;
+    assert_eq!(commands, [true, false].map(|on| TillCommand::Train { on }));
+}
+
+#[tokio::test]
+async fn a_receipt_that_a_barcode_recalled_is_parked_again() {
+    let commands = super::lists::with_parked().await.press("3017620422003<Enter>").await;
+    assert_eq!(commands[1..], [TillCommand::Park { name: "дама с собакой".into() }]);
+}
+
+#[tokio::test]
+async fn a_padded_item_code_is_no_cash_and_picks_its_line_in_a_return() {
+    let fingers =
+        || Fingers { keyboard: Keyboard::of_cashier(|code| vec![item(code, "Gum", "39")]), ..Fingers::on(sale()) };
+    assert_eq!(fingers().refused("+0002<Enter><Esc>731<Enter>").await, ["short_barcode"]);
+    let commands = sent(&mut fingers(), keys("<F8>11<Enter>0002<Enter>")).await;
+    assert_eq!(commands[1..], [TillCommand::PickReturn { of: found().receipt.uid, data: "0002".into() }]);
 }

@@ -29,7 +29,7 @@ fn a_burst_into_a_question_is_refused_and_answers_nothing() {
             let mut till = Till::open().await;
             till.sees("scan, or key a code").await;
             burst(&till, special).await;
-            let frame = till.sees("9 to read").await;
+            let frame = till.sees("9 in all").await;
             assert!(frame.contains(title) && frame.contains("NOT added: answer first"), "{frame}");
             assert_eq!(
                 till.commands.borrow().len(),
@@ -37,9 +37,10 @@ fn a_burst_into_a_question_is_refused_and_answers_nothing() {
                 "ten lines and what asked; nothing answered, nothing declined"
             );
             assert_eq!(till.frames.borrow().bells, 10);
-            // Each refusal is read by itself, and only then does Esc answer.
-            till.fingers("<Enter><Enter><Esc><Esc><Esc><Esc><Esc><Esc><Esc><Esc><Esc>").await;
-            till.fingers("<F1><F1>").await;
+            // The first Esc only dismisses the refusals.
+            till.fingers("<Enter><Enter><Esc>").await;
+            till.fingers("<F1>").await;
+            till.sees("scroll, Esc closes").await;
             assert_eq!(till.commands.borrow().len(), 11);
             till.node.shutdown().await;
         }

@@ -18,7 +18,7 @@ fn retail_s9_an_unknown_code_in_a_burst_is_one_refusal_and_the_rest_is_sold() {
             till.scanner(&format!("{code}<Enter><Enter>")).await;
         }
         till.sees("Item 4600000000019").await;
-        let frame = till.sees("the code is not known: 9900000000000").await;
+        let frame = till.sees("9900000000000: an earlier scan, NOT added").await;
         assert!(frame.contains("19 lines"), "{frame}");
         assert_eq!((till.scans(), till.payments()), (20, 0));
         assert_eq!(till.frames.borrow().bells, 1);

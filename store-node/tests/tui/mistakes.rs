@@ -8,6 +8,7 @@ use domain::tender::TenderKind;
 use messages::v1::till::{Answer, Ask, TillCommand, TillReply};
 use messages::v1::view::{ApprovalShown, TillMode, TillView};
 use store_node::tui::keys::Keyboard;
+use store_node::tui::screen::{Action, Input, Stage};
 use store_node::tui::{Language, ScreenOptions};
 
 use super::fixture::{
@@ -100,8 +101,8 @@ async fn a_new_line_ends_the_selection() {
 fn a_key_that_repeats_quickly_confirms_nothing() {
     run(async {
         let mut till = Till::open_with(ScreenOptions::default(), sale()).await;
-        till.fingers("--<Esc>++++++12").await;
-        till.sees("▸ 12").await;
+        till.fingers("--<Esc>++++++987").await;
+        till.sees("▸ 987").await;
         assert_eq!(*till.commands.borrow(), []);
         till.node.shutdown().await;
     });
@@ -117,8 +118,60 @@ async fn the_newest_refusal_is_shown_and_a_long_one_is_whole() {
     fingers.press_with("<Ctrl+P>", refused_by(Refusal::Printer(long.into()))).await;
     let frame = text(&fingers, Language::En);
     assert!(long.split(' ').all(|word| frame.contains(word)) && frame.contains("TOTAL"), "{frame}");
-    fingers.press("<Esc>").await;
-    assert!(text(&fingers, Language::En).contains("code39:"));
+    let places = ["wheel", "code39:", "code38:"].map(|word| frame.find(word).unwrap());
+    assert!(places.is_sorted(), "{frame}");
+}
+
+#[tokio::test]
+async fn one_esc_dismisses_all_refusals_and_the_next_closes_the_search() {
+    let mut fingers = Fingers::on(sale());
+    fingers.scan_with("4600000000992", refused("unknown_code", "")).await;
+    fingers.press("*<F2>milk").await;
+    assert_eq!(fingers.keyboard.screen().refusals_unread(), 2);
+    fingers.press("<Esc><Esc>").await;
+    assert_eq!(text(&fingers, Language::En), text(&Fingers::on(sale()), Language::En));
+}
+
+#[tokio::test]
+async fn after_a_good_scan_only_unsold_goods_are_still_mentioned() {
+    let mut fingers = Fingers::on(sale());
+    fingers.scan_with("4600000000992", refused("unknown_code", "")).await;
+    fingers.press_with("*999<Enter>", refused("unknown_code", "")).await;
+    fingers.scan_with("4600000000015", done()).await;
+    assert!(text(&fingers, Language::En).contains("4600000000992: an earlier scan, NOT added"));
+    fingers.scan_with("4600000000992", done()).await;
+    assert_eq!(fingers.keyboard.screen().refusal(), None);
+}
+
+#[tokio::test]
+async fn only_a_scan_that_is_sold_leaves_the_payment() {
+    for (answer, stage) in [(refused("unknown_code", ""), Stage::Payment { begun: false }), (done(), Stage::Sale)] {
+        let mut fingers = Fingers::on(sale());
+        fingers.press("+").await;
+        fingers.scan_with("4600000000992", answer).await;
+        assert_eq!(fingers.keyboard.screen().stage(&fingers.view), stage);
+    }
+}
+
+#[tokio::test]
+async fn an_approved_form_closes_even_if_the_view_comes_before_the_reply() {
+    let mut fingers = Fingers::on(empty());
+    fingers.press_with("<F9>21500<Enter><Enter>", asks(Ask::Approval { right: "move_cash".into() })).await;
+    let (screen, after) = (fingers.keyboard.screen_mut(), TillView { version: 9, ..empty() });
+    screen.reduce(&fingers.view, Input::Scan("BADGE-2".into()));
+    let Some(Action::Send(approve)) = screen.reduce(&fingers.view, Input::Known(Vec::new())) else {
+        panic!("no approval")
+    };
+    // Like a frame, this only makes the screen look at the view.
+    screen.reduce(&after, Input::Found { text: String::new(), items: Vec::new() });
+    screen.answered(&after, &approve, Ok(TillReply::default()));
+    assert_eq!(screen.stage(&after), Stage::Sale);
+}
+
+#[tokio::test]
+async fn a_slow_barcode_at_a_locked_till_is_a_badge_or_goods_but_no_pin() {
+    let badge = TillCommand::SignOn { operator: OperatorNumber("2000000000015".into()), pin: String::new() };
+    assert_eq!(Fingers::on(locked(false)).press("4600000000015<Enter>2000000000015<Enter>").await, [badge]);
 }
 
 #[tokio::test]
@@ -160,4 +213,14 @@ async fn a_code_of_two_items_is_asked_about_unless_the_item_was_picked() {
     fingers.keyboard.screen_mut().set_shop(shop());
     let outcomes = fingers.press_with("<Ins>1", asks(two_items())).await;
     assert_eq!(outcomes.into_iter().filter_map(command).collect::<Vec<_>>(), [item("000101")]);
+}
+
+#[tokio::test]
+async fn a_price_that_was_skipped_or_mistyped_is_not_zero() {
+    for keys in ["<Down>", "89..90<Tab>"] {
+        let mut fingers = Fingers::on(sale());
+        assert_eq!(fingers.refused(&format!("<F5>4{keys}<Enter>")).await, ["bad_amount"]);
+        let price = TillCommand::ChangePrice { line: 4, price: money("89.90"), reason: String::new() };
+        assert_eq!(fingers.press("89.90<Enter><Enter>").await, [price]);
+    }
 }

@@ -123,6 +123,7 @@ fn what_a_device_said_is_said_on() {
         text: rule.to_string(),
         facts: rule.facts(),
         subject: None,
+        keyed: false,
     };
     let uk = Texts::new(Language::Uk);
     assert_eq!(uk.refusal(&refusal(Refusal::Scale("no answer on COM3".into()))), "ваги: no answer on COM3");

@@ -6,16 +6,19 @@ use store_node::tui::texts::Texts;
 use till::SagaStep;
 
 use crate::processes::shop::{Counter, Shop};
-use crate::processes::terminal::{BREAD, CARD, CASH, COFFEE, ESC, F5, F7, F8, F9, MILK, Terminal, UP};
+use crate::processes::terminal::{BREAD, CARD, CASH, COFFEE, CTRL_L, ESC, F5, F7, F8, F9, MILK, Terminal, UP};
 
 /// EAN-8: as an amount it would be 46 million.
 const GUM: &str = "46000019";
+const ANNAS_BADGE: &str = "BADGE-OF-ANNA-1";
 pub(super) const BADGE: &str = "BADGE-OF-PAVEL-2";
 
 pub(super) async fn settings(shop: &Shop) {
     shop.put("till-settings/limits", &json!({ "change_max": "2000.00" })).await;
     let pavel = json!({ "name": "Pavel Smirnov", "pin": "2222", "role": "senior_cashier", "card": BADGE });
     shop.put("operators/2", &pavel).await;
+    let anna = json!({ "name": "Anna Ivanova", "pin": "1111", "role": "cashier", "card": ANNAS_BADGE });
+    shop.put("operators/1", &anna).await;
     let goods = "code,name,price,vat,barcodes,unit,buy_back\n";
     let rows =
         format!("GUM,Gum,39.00,22,{GUM},piece,false\n21,Cheese,749.00,10,,kg,false\n77,Bottle,5.00,22,,piece,true\n");
@@ -212,7 +215,18 @@ impl Day {
         self.keys(&["s", "1"]).await;
         self.after("\r", "asks-approval-title").await;
         self.till.scan(BADGE).await;
+        // Keys are dropped until the payment has ended.
+        self.says("hint-next-customer").await;
         self.sum("tender-card", "89.90").await;
+    }
+
+    pub(super) async fn a_badge_unlocks(&mut self) {
+        self.after(CTRL_L, "hint-locked").await;
+        self.till.scan("BADGE-OF-NOBODY").await;
+        self.dismiss().await;
+        self.says("hint-locked").await;
+        self.till.scan(ANNAS_BADGE).await;
+        self.says("hint-sale").await;
     }
 
     /// The drawer holds exactly what the receipts say, so no barcode became money.

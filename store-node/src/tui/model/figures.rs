@@ -189,7 +189,7 @@ fn known(account: &CustomerAccount, texts: &Texts) -> Option<String> {
         }
         Identified::Declined(no) => {
             let (code, facts) = (word_of(&no.code).to_owned(), Facts { amount: no.available, ..Facts::default() });
-            Some(texts.refusal(&Refusal { code, text: no.code.to_string(), facts, subject: None }))
+            Some(texts.refusal(&Refusal { code, text: no.code.to_string(), facts, subject: None, keyed: false }))
         }
     }
 }

@@ -91,12 +91,13 @@ pub(super) fn table(screen: &Screen, view: &TillView, texts: &Texts) -> Table {
 }
 
 pub(super) fn message(screen: &Screen, view: &TillView, texts: &Texts) -> Option<Message> {
-    if let Some(refusal) = screen.refusal().filter(|_| screen.notice.is_none()) {
+    if screen.refusal().is_some() && screen.notice.is_none() {
+        let rows: Vec<String> = screen.refusals_shown().map(|refusal| texts.refusal(refusal)).collect();
         let way_out = match screen.refusals.len() {
             1 => texts.say("way-out"),
             n => texts.say_with("way-out-of-several", [("n", (n as u64).into())]),
         };
-        return Some(Message { kind: MessageKind::Refusal, text: texts.refusal(refusal), way_out });
+        return Some(Message { kind: MessageKind::Refusal, text: rows.join("\n"), way_out });
     }
     let text = match screen.notice {
         Some(Notice::Plain(text)) => texts.say(text),

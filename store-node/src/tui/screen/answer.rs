@@ -38,9 +38,11 @@ impl Screen {
                 self.asked_for = None;
                 if std::mem::take(&mut self.by_hand) {
                     self.refusals.clear();
+                } else {
+                    self.outdate_refusals(&command);
                 }
                 if by_digit {
-                    self.typing.undo = undo_of(&command, &reply);
+                    self.typing.undo = undo_of(&command, &reply, &self.typing.parked_name);
                 }
                 self.done(view, &command, reply);
                 None
@@ -196,7 +198,12 @@ impl Screen {
             | TillCommand::Scan { .. }
             | TillCommand::Weigh { .. }
             | TillCommand::RepeatLast
-            | TillCommand::Sell { .. } => self.selected = None,
+            | TillCommand::Sell { .. } => {
+                self.selected = None;
+                if self.page == Page::Payment {
+                    self.page = Page::Base;
+                }
+            }
             TillCommand::Discount { .. }
             | TillCommand::ChangePrice { .. }
             | TillCommand::ToggleReturn
@@ -224,7 +231,7 @@ impl Screen {
     }
 
     fn failed(&mut self, view: &TillView, command: &TillCommand, failure: Failure) -> Option<Action> {
-        self.by_hand = false;
+        let keyed = std::mem::take(&mut self.by_hand);
         self.type_again(command, matches!(&failure, Failure::Till(error) if error.code().contains("pin")));
         if matches!(command, TillCommand::SettleConflict { .. }) {
             // The supervisor's decision may have ended the wait even though the command failed.
@@ -282,7 +289,7 @@ impl Screen {
             let known = if text.contains("fn=") { text.as_str() } else { "" };
             self.page = Page::Form(Form::filled(FormKind::ReturnByFiscalCode, known));
         }
-        self.show(Refusal { code, text, facts, subject });
+        self.show(Refusal { code, text, facts, subject, keyed });
         Some(Action::Bell)
     }
 
@@ -303,10 +310,14 @@ impl Screen {
 }
 
 /// The command that reverses one which a single digit of a menu or a list has sent.
-fn undo_of(command: &TillCommand, reply: &TillReply) -> Option<TillCommand> {
+fn undo_of(command: &TillCommand, reply: &TillReply, parked_name: &str) -> Option<TillCommand> {
     match command {
         TillCommand::Scan { .. } => reply.line.map(|line| TillCommand::VoidLine { line, quantity: None }),
         TillCommand::ToggleReturn => Some(TillCommand::ToggleReturn),
+        TillCommand::Train { on } => Some(TillCommand::Train { on: !on }),
+        TillCommand::Recall { .. } if reply.receipt.is_none() => {
+            Some(TillCommand::Park { name: parked_name.to_owned() })
+        }
         _ => None,
     }
 }

@@ -48,7 +48,8 @@ impl Screen {
         if self.asking.as_ref().map(|asking| &asking.ask) != asks {
             self.asking = asks.cloned().map(Asking::new);
         }
-        if self.asking.is_none() {
+        // The view can lose the prompt before the reply comes, and the reply belongs to the command that prompted.
+        if self.asking.is_none() && !self.sent {
             self.asked_for = None;
         }
     }

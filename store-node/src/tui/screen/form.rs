@@ -265,8 +265,10 @@ impl Form {
                 return Step::Bell;
             }
             KeyCode::Enter => {
-                if let Some(bad) = bad(field) {
-                    field.value.clear();
+                // An earlier field may have been left with ↓ or Tab.
+                if let Some((at, bad)) = (0..=self.at).find_map(|at| Some((at, bad(&self.fields[at])?))) {
+                    self.at = at;
+                    self.fields[at].value.clear();
                     return Step::Bad(bad);
                 }
                 if self.at == last {

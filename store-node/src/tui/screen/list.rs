@@ -93,9 +93,10 @@ impl Screen {
         };
         match list.choices.clone() {
             Choices::Parked(parked) => {
-                let parked = parked.get(row).map(|parked| parked.uid);
+                let parked = parked.into_iter().nth(row)?;
+                self.typing.parked_name = parked.name;
                 self.page = Page::Base;
-                parked.and_then(|uid| self.send_by_hand(TillCommand::Recall { parked: Some(uid) }))
+                self.send_by_hand(TillCommand::Recall { parked: Some(parked.uid) })
             }
             Choices::Receipts { receipts, purpose } => {
                 let receipt = Box::new(receipts.into_iter().nth(row)?);

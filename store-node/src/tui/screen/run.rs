@@ -128,9 +128,15 @@ impl Run {
         Some(self.text[group].to_owned())
     }
 
+    /// Three to five digits that may be a shop's own barcode. Multiples of 50 are banknotes, whatever else they are.
+    pub(super) fn short_code(&self) -> Option<String> {
+        let number: u32 = self.text.parse().ok()?;
+        ((3..CODE_DIGITS_MIN).contains(&self.text.len()) && !number.is_multiple_of(50)).then(|| self.text.clone())
+    }
+
     /// The run with a burst after it, if the burst is only the end of a barcode that began slowly.
     pub(super) fn joined(&self, burst: &str) -> Option<Run> {
-        if self.text.is_empty() || (burst.len() >= 12 && is_gtin(burst)) {
+        if self.text.is_empty() || is_long_gtin(burst) {
             return None;
         }
         let joined = Run { text: format!("{}{burst}", self.text), ..*self };
@@ -140,4 +146,9 @@ impl Run {
 
 pub(super) fn is_gtin(text: &str) -> bool {
     text.len() >= BARCODE_DIGITS_MIN && matches!(Scanned::parse(text).reading, Reading::Gtin(_))
+}
+
+/// UPC-A or longer.
+pub(super) fn is_long_gtin(text: &str) -> bool {
+    text.len() >= 12 && is_gtin(text)
 }

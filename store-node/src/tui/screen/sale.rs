@@ -77,7 +77,7 @@ impl Screen {
             Act::Quantity => self.keyed(view, &typed),
             Act::Weigh => self.weigh(&typed),
             Act::Clear => {
-                self.refusals.pop_back();
+                self.dismiss();
                 if self.entry.is_empty() {
                     self.selected = None;
                 }

@@ -103,7 +103,7 @@ impl Screen {
     fn key_on_search_text(&mut self, key: KeyEvent) -> Option<Action> {
         let Page::Search(search) = &mut self.page else { return None };
         match key.code {
-            KeyCode::Esc if search.entry.is_empty() => return self.turn_to(Page::Base),
+            KeyCode::Esc if search.entry.is_empty() || !self.scripted => return self.turn_to(Page::Base),
             KeyCode::Esc => search.entry.clear(),
             KeyCode::F(2) => return self.turn_to(Page::Base),
             KeyCode::Enter | KeyCode::Down => {

@@ -9,9 +9,9 @@ use crossterm::event::{KeyCode, KeyEvent};
 use domain::barcode::key;
 use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
-use messages::v1::view::TillView;
+use messages::v1::view::{TillMode, TillView};
 
-use super::run::{CODE_DIGITS_MIN, Run, is_gtin};
+use super::run::{CODE_DIGITS_MIN, Run, is_gtin, is_long_gtin};
 use super::{Action, FieldKind, Form, FormKind, Page, Screen, Stage};
 use crate::tui::entry::Entry;
 use crate::tui::wedge::character;
@@ -25,13 +25,15 @@ pub(super) struct Typing {
     pub(super) undo: Option<TillCommand>,
     /// The command in flight was sent by a single digit.
     pub(super) by_digit: bool,
+    /// The name of the receipt that is being recalled, in case it must be parked again.
+    pub(super) parked_name: String,
 }
 
 /// What waits for the catalogue's answer to [`Action::LookUp`].
 #[derive(Clone, Debug)]
 pub(super) enum Doubt {
-    /// An amount, or a short barcode? `key` would send it.
-    Digits { digits: String, key: KeyEvent },
+    /// An amount, or a short barcode? `key` would send it. The ends of `digits` are tried down to `shortest`.
+    Digits { digits: String, shortest: usize, key: KeyEvent },
     /// A badge, or goods?
     Badge(String),
     /// Does the command sell kilograms, or pieces?
@@ -116,6 +118,9 @@ impl Screen {
             Focus::Number => run.barcode().or_else(|| field.barcode()),
             Focus::Keys => run.barcode(),
             _ if self.scripted => None,
+            _ if self.typing.undo.is_some() && run.barcode_picked() => run.barcode(),
+            // As wrong PINs, a few barcodes would block the cashier.
+            Focus::Text if view.mode == TillMode::Locked && is_long_gtin(run.on_page()) => run.barcode(),
             Focus::Line if run.barcode_picked() || key.code == KeyCode::Tab => run.barcode(),
             // The beginning of the code came early, so the line holds only its end.
             Focus::Line if is_gtin(run.on_page()) && run.on_page() != field.on_page() => run.barcode(),
@@ -128,11 +133,15 @@ impl Screen {
         // One digit chooses among the items of a code; two are that code typed again.
         let retyped = self.stage(view) == Stage::Asking && !self.asks_yes_or_no() && run.on_page().len() > 1;
         let stray = self.has_stray_keys(view) || run.on_page().len() >= CODE_DIGITS_MIN;
-        match (focus, run.doubtful()) {
+        // A count of notes has no decimals by which a cashier could insist on it.
+        let notes = matches!(&self.page, Page::Count(count) if count.at > 0);
+        let short = field.short_code().filter(|_| ends && !notes);
+        let shortest = short.as_ref().map_or(CODE_DIGITS_MIN, String::len);
+        match (focus, run.doubtful().or(short)) {
             (Focus::Keys, _) if retyped => self.refuse_run(view, "not_an_answer"),
             _ if self.scripted => self.press_and_note(view, key),
             (Focus::Number, _) if run.is_code() || field.is_code() => self.refuse_run(view, "code_not_number"),
-            (Focus::Number, Some(digits)) => self.look_up(digits.clone(), Doubt::Digits { digits, key }),
+            (Focus::Number, Some(digits)) => self.look_up(digits.clone(), Doubt::Digits { digits, shortest, key }),
             (Focus::Keys, _) if stray => self.refuse_run(view, "not_an_answer"),
             _ => self.press_and_note(view, key),
         }
@@ -234,16 +243,17 @@ impl Screen {
     /// Goes on with what waited for the catalogue; `items` are those that the code means.
     pub(super) fn looked_up(&mut self, view: &TillView, items: &[Item]) -> Option<Action> {
         match self.doubt.take()? {
-            // Item codes and PLUs do not count: in a catalogue numbered from 100000, every round amount is one.
-            Doubt::Digits { digits, .. }
-                if items.iter().flat_map(|item| &item.barcodes).any(|barcode| key(barcode) == key(&digits)) =>
-            {
+            Doubt::Digits { digits, .. } if items.iter().any(|item| is_code_of(item, &digits)) => {
+                // A short code may be meant as a number. In a return it only picks a line, which costs nothing.
+                if digits.len() < CODE_DIGITS_MIN && self.stage(view) != Stage::Back {
+                    return self.refuse_run(view, "short_barcode");
+                }
                 self.take_code(view, digits)
             }
             // The first digit may have been pressed by a finger.
-            Doubt::Digits { digits, key } if digits.len() > CODE_DIGITS_MIN => {
+            Doubt::Digits { digits, shortest, key } if digits.len() > shortest => {
                 let digits = digits[1..].to_owned();
-                self.look_up(digits.clone(), Doubt::Digits { digits, key })
+                self.look_up(digits.clone(), Doubt::Digits { digits, shortest, key })
             }
             Doubt::Digits { key, .. } => self.press_and_note(view, key),
             Doubt::Badge(data) if items.is_empty() => self.badge(data),
@@ -251,4 +261,11 @@ impl Screen {
             Doubt::Unit(command) => self.check_quantity(command, items),
         }
     }
+}
+
+/// Item codes and PLUs count only if they are short and padded with zeros: in a catalogue numbered from 100000, every
+/// round amount is one.
+fn is_code_of(item: &Item, digits: &str) -> bool {
+    let padded = digits.len() < CODE_DIGITS_MIN && digits.starts_with('0');
+    padded || item.barcodes.iter().any(|barcode| key(barcode) == key(digits))
 }
