@@ -99,14 +99,19 @@ pub fn is_gtin_length(length: usize) -> bool {
 /// One text for all forms of a barcode, to detect that two items share it: the 14 digits of a trade item number,
 /// anything else unchanged.
 pub fn key(text: &str) -> String {
-    gtins(text).next().unwrap_or_else(|| text.to_owned())
+    // Up to four short numbers expand to one UPC-A. Only the first is its UPC-E; the others are a shop's own codes.
+    let is_standard =
+        |gtin: &String| gtin.ends_with(text) || upc_es_of(gtin).first().is_some_and(|form| form.ends_with(text));
+    gtins(text).find(is_standard).unwrap_or_else(|| text.to_owned())
 }
 
 /// Every form in which a catalogue may hold the barcode `text`, itself included; fewer than 32.
 pub fn spellings(text: &str) -> Vec<String> {
     let mut all = vec![text.to_owned()];
     for gtin in gtins(text) {
-        for form in upc_es_of(&gtin).iter().chain([&gtin]) {
+        // One short number never stands for another.
+        let is_meant = |form: &&String| text.len() > 8 || form.ends_with(text);
+        for form in upc_es_of(&gtin).iter().filter(is_meant).chain([&gtin]) {
             let zeros = form.len() - form.trim_start_matches('0').len().max(GTIN_DIGITS_MIN);
             all.extend((0..=zeros).map(|lost| form[lost..].to_owned()));
         }
@@ -134,7 +139,7 @@ pub fn upc_a_of_bare_upc_e(text: &str) -> Option<String> {
     ('0'..='9').find_map(|check| upc_a_of_upc_e(&format!("{text:0>7}{check}")))
 }
 
-/// The UPC-E codes that expand to these 14 digits.
+/// The UPC-E codes that expand to these 14 digits, the standard one first.
 fn upc_es_of(gtin: &str) -> Vec<String> {
     let Some(upc_a) = gtin.strip_prefix("00") else { return Vec::new() };
     let candidates = [

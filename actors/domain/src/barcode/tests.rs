@@ -1,5 +1,7 @@
 //! Barcodes against the vectors of the standards and labels of real shops.
 
+use std::collections::BTreeSet;
+
 use chrono::NaiveDate;
 
 use super::elements::Elements;
@@ -206,9 +208,16 @@ fn all_forms_of_a_upc_have_one_key_and_find_each_other() {
         let mut checked = ('0'..='9').map(|check| format!("{payload:07}{check}"));
         let (upc_a, upc_e) = checked.find_map(|upc_e| Some((upc_a_of_upc_e(&upc_e)?, upc_e))).expect("a check digit");
         let lost = |form: &str| form.strip_prefix('0').unwrap_or(form).to_owned();
+        let digits = upc_e.as_bytes();
+        let is_standard = match digits[6] {
+            b'0'..=b'2' => true,
+            b'3' => digits[3] > b'2',
+            b'4' => digits[4] != b'0',
+            _ => digits[5] != b'0',
+        };
         let forms = [format!("00{upc_a}"), format!("0{upc_a}"), lost(&upc_a), lost(&upc_e), upc_a, upc_e];
         for scanned in &forms {
-            assert_eq!(key(scanned), forms[0]);
+            assert_eq!(key(scanned) == forms[0], is_standard || scanned.len() > 8, "{scanned}");
             let looked_for = spellings(scanned);
             assert!(looked_for.len() < 32, "{scanned}");
             assert!(forms.iter().all(|stored| looked_for.contains(&identity(stored))), "{scanned}: {looked_for:?}");
@@ -216,5 +225,16 @@ fn all_forms_of_a_upc_have_one_key_and_find_each_other() {
     }
     for other in ["", "17", "0017", "36000291453", "MILK-0001", "ЁЖИК"] {
         assert_eq!((key(other), spellings(other)), (other.to_owned(), vec![other.to_owned()]));
+    }
+}
+
+#[test]
+fn a_shops_running_numbers_are_not_taken_for_one_another() {
+    for first in [1_000_000, 10_000_000] {
+        let codes: BTreeSet<String> = (first..first + 2_000).map(|code: u32| code.to_string()).collect();
+        assert_eq!(codes.iter().map(|code| key(code)).collect::<BTreeSet<_>>().len(), codes.len());
+        for code in &codes {
+            assert!(spellings(code).iter().all(|form| form == code || !codes.contains(form)), "{code}");
+        }
     }
 }
