@@ -12,7 +12,7 @@ use encoding_rs::Encoding;
 
 use crate::encoding::{self, Sample};
 use crate::sheet::{Rows, Source};
-use crate::{FILE_BYTES_MAX, ROW_BYTES_MAX, Row, excerpt, row_too_long, unreadable};
+use crate::{COLUMNS_MAX, FILE_BYTES_MAX, ROW_BYTES_MAX, Row, excerpt, row_too_long, unreadable};
 
 const SEPARATORS: &[u8] = b",;\t|";
 const CHUNK_BYTES: usize = 64 << 10;
@@ -32,6 +32,7 @@ pub(crate) struct Delimited {
     separators: Vec<u8>,
     /// Whether the first line is like `sep=;`. Excel does not show it as a row.
     has_sep_line: bool,
+    has_long_line: bool,
     input: BufReader<Box<dyn Read + Send>>,
     separator: u8,
     rows_read: u64,
@@ -39,22 +40,24 @@ pub(crate) struct Delimited {
     cell: Vec<u8>,
 }
 
-/// Refuse binary data and overlong lines wherever they are, and detect the encoding.
-fn scan(file: &File, chosen: Option<&'static Encoding>) -> Result<&'static Encoding, Mistake> {
+/// Refuse binary data and overlong lines wherever they are, and detect the encoding. Also tells whether a line may be
+/// long enough to have too many columns.
+fn scan(file: &File, chosen: Option<&'static Encoding>) -> Result<(&'static Encoding, bool), Mistake> {
     let mut input = BufReader::with_capacity(CHUNK_BYTES, file.take(FILE_BYTES_MAX));
     let start = input.fill_buf().map_err(unreadable)?;
     let known = encoding::evident(start).or(chosen);
     let controls = start.iter().filter(|byte| matches!(byte, 1..=8 | 14..=25)).count();
     require!(known.is_some() || controls * 50 <= start.len().max(100), "", "bad-sheet-format");
     let is_line_end = |byte: &u8| matches!(byte, b'\n' | b'\r');
-    let (mut sample, mut line_bytes) = (Sample::default(), 0);
+    let (mut sample, mut line_bytes, mut has_long_line) = (Sample::default(), 0, false);
     loop {
         let chunk = input.fill_buf().map_err(unreadable)?;
         let length = chunk.len();
         if length == 0 {
-            return Ok(known.unwrap_or_else(|| sample.encoding()));
+            return Ok((known.unwrap_or_else(|| sample.encoding()), has_long_line));
         }
         sample.add(chunk);
+        has_long_line |= chunk.chunks_exact(COLUMNS_MAX / 2).any(|part| !part.iter().any(is_line_end));
         line_bytes += chunk.iter().position(is_line_end).unwrap_or(length);
         require!(line_bytes <= ROW_BYTES_MAX, "", "bad-sheet-line-length", max = ROW_BYTES_MAX >> 20);
         line_bytes = chunk.iter().rev().position(is_line_end).unwrap_or(line_bytes);
@@ -74,7 +77,7 @@ impl Delimited {
             Encoding::for_label_no_replacement(label.as_bytes())
                 .ok_or_else(|| mistake!("", "bad-sheet-encoding", given = excerpt(label)))
         };
-        let encoding = scan(&file, label.map(named).transpose()?)?;
+        let (encoding, has_long_line) = scan(&file, label.map(named).transpose()?)?;
         let mut input = from_start(&file, encoding).map_err(unreadable)?;
         let mut start = Vec::new();
         input.by_ref().take(8).read_to_end(&mut start).map_err(unreadable)?;
@@ -85,6 +88,7 @@ impl Delimited {
             encoding,
             separators: declared.unwrap_or(SEPARATORS).to_vec(),
             has_sep_line: declared.is_some(),
+            has_long_line,
             input,
             separator: b',',
             rows_read: 0,
@@ -177,6 +181,10 @@ impl Rows for Delimited {
             self.input.consume(length);
             row_bytes += length;
         }
+    }
+
+    fn needs_width_check(&self) -> bool {
+        self.has_long_line
     }
 
     fn bytes_done(&self, _: u64) -> u64 {

@@ -54,6 +54,10 @@ pub(crate) trait Rows: Send {
     fn start(&mut self, source: usize) -> Result<(), Mistake>;
     /// False at the end. The row may be empty.
     fn next(&mut self, row: &mut Row) -> Result<bool, Mistake>;
+    /// Whether to read all rows when the file is opened, so that one with too many columns is refused at once.
+    fn needs_width_check(&self) -> bool {
+        false
+    }
     /// An estimate of how much was read, on a scale from 0 to `bytes_total`.
     fn bytes_done(&self, bytes_total: u64) -> u64;
 }
@@ -164,6 +168,11 @@ impl Sheet {
             _ => Box::new(Delimited::open(file, encoding)?),
         };
         let layout = Layout::best(rows.as_mut(), sheet, known)?;
+        if rows.needs_width_check() {
+            rows.start(layout.index)?;
+            let mut row = Row::default();
+            while rows.next(&mut row)? {}
+        }
         rows.start(layout.index)?;
         Ok(Sheet { rows, layout, bytes_total, ended: false })
     }

@@ -114,6 +114,8 @@ fn a_file_past_a_limit_is_refused_when_it_is_opened() {
     assert_eq!(refusal(long), Some("bad-sheet-line-length"));
     assert_eq!(refusal("code,".repeat(COLUMNS_MAX + 1)), Some("bad-sheet-columns"));
     assert_eq!(refusal("code,".repeat(COLUMNS_MAX)), None);
+    let wide_at_the_end = format!("code,name\n{}{}x", "1,a\n".repeat(2_000), ",".repeat(COLUMNS_MAX));
+    assert_eq!(refusal(wide_at_the_end), Some("bad-sheet-columns"));
     assert_eq!(refusal(format!("code,name\n1,\"{}", "a\n".repeat(ROW_BYTES_MAX))), Some("bad-sheet-quote"));
     let sparse = tempfile::tempfile().unwrap();
     sparse.set_len(FILE_BYTES_MAX + 1).unwrap();
