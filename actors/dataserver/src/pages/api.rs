@@ -25,13 +25,13 @@ use crate::requests::{PublishError, Published, PutBarcodeRules, PutItems, Remove
 
 /// Query parameters of a paged list.
 #[derive(Debug, Default, Deserialize)]
-#[serde(default, deny_unknown_fields)]
+#[serde(default)]
 pub struct Asked {
     after: String,
 }
 
 #[derive(Debug, Default, Deserialize)]
-#[serde(default, deny_unknown_fields)]
+#[serde(default)]
 pub struct Search {
     code: String,
     name: String,
@@ -76,7 +76,7 @@ pub async fn items(page: Page<ViewCatalogue, Catalogue>, asked: Query<Search>) -
     Ok(HttpResponse::Ok().json(json!({ "items": found.items, "next_after": found.next_after })))
 }
 
-pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>, _: NoQuery) -> Answer {
+pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>) -> Answer {
     let found = browse::item(&page.reader, &code).await.map_err(failed)?;
     let item = found.ok_or_else(|| Refusal::not_found(english().say("item-unknown")).as_json())?;
     Ok(HttpResponse::Ok().json(item))

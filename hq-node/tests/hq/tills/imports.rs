@@ -66,13 +66,13 @@ async fn the_interface_previews_exports_and_refuses_unknown_names() {
         (Method::PUT, "items/A", item.clone()),
         (Method::POST, "items", json!([item])),
         (Method::PUT, "barcode-rules", json!([{"prefix": "21", "colour": "red"}])),
-        (Method::GET, "items?colour=red", Value::Null),
         (Method::DELETE, "items/A?colour=red", Value::Null),
         (Method::POST, "items/import?colour=red", Value::Null),
     ] {
         let (status, refusal) = office.json(method, &format!("/api/v1/{path}"), body).await;
         assert!(status == StatusCode::BAD_REQUEST && refusal.to_string().contains("`colour`"), "{path}: {refusal}");
     }
+    assert_eq!(office.get("/api/v1/items?colour=red").await.0, StatusCode::OK, "clients that only read keep working");
     assert_eq!(post(&office, "operators/import", "number,name,pin\n7,Olha,4817\n").await.1["changed"], 1);
     assert!(office.get("/tills/import").await.1.contains("Olha"));
     assert!(!office.get("/api/v1/imports/items").await.1.contains("Olha"));

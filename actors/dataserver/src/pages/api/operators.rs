@@ -30,7 +30,7 @@ pub async fn list(page: Manager, asked: Query<Asked>) -> Answer {
     Ok(HttpResponse::Ok().json(json!({ "operators": operators, "next_after": next })))
 }
 
-pub async fn show(page: Manager, number: Path<String>, _: NoQuery) -> Answer {
+pub async fn show(page: Manager, number: Path<String>) -> Answer {
     let (found, _) = staff::find(&page, &number).await.map_err(Refusal::as_json)?;
     let operator = found.ok_or_else(|| Refusal::not_found(english().say("person-unknown")).as_json())?;
     Ok(HttpResponse::Ok().json(shown(&operator)))

@@ -43,7 +43,7 @@ pub async fn list(page: Page<ViewCatalogue, Catalogue>, asked: Query<Asked>) -> 
 }
 
 /// The effective section: the store's, else the chain's, else the built-in one. It can be PUT back unchanged.
-pub async fn show(page: Page<ViewCatalogue, Catalogue>, place: Path<Place>, _: NoQuery) -> Answer {
+pub async fn show(page: Page<ViewCatalogue, Catalogue>, place: Path<Place>) -> Answer {
     let (kind, store) = parsed(&place)?;
     if let Some(store) = &store {
         page.visitor.require_store(store.as_str()).map_err(Refusal::as_json)?;

@@ -13,7 +13,6 @@ use web::refusal::Refusal;
 
 use super::{Answer, Catalogue, Importer, ask, begin, step_named, visible};
 use crate::invalid::english;
-use crate::pages::api::NoQuery;
 use crate::requests::{ImportPhase, ImportView};
 
 /// How long a request waits for its import. After that the import continues in the background.
@@ -38,7 +37,7 @@ pub(super) async fn step<R: Importer>(page: Page<R, Catalogue>, name: Path<Strin
     answer(&page, ask(&page, &english(), which.into_inner().id, step).await.map_err(Refusal::as_json)?).await
 }
 
-pub(super) async fn state<R: Importer>(page: Page<R, Catalogue>, _: NoQuery) -> Answer {
+pub(super) async fn state<R: Importer>(page: Page<R, Catalogue>) -> Answer {
     Ok(HttpResponse::Ok().json(visible::<R>(&page.imports.borrow())))
 }
 
