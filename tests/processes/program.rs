@@ -24,9 +24,14 @@ pub(crate) fn use_earlier(earlier: bool) {
     USES_EARLIER.set(earlier && std::env::var_os(EARLIER).is_some());
 }
 
+/// Whether programs are started in their earlier version now.
+pub(crate) fn uses_earlier() -> bool {
+    USES_EARLIER.get()
+}
+
 /// The executable `name`, which must be built separately from the tests.
 pub(crate) fn binary(name: &str) -> PathBuf {
-    if let Some(folder) = std::env::var_os(EARLIER).filter(|_| USES_EARLIER.get()) {
+    if let Some(folder) = std::env::var_os(EARLIER).filter(|_| uses_earlier()) {
         return Path::new(&folder).join(name);
     }
     let test = std::env::current_exe().expect("a test knows its own file");

@@ -9,7 +9,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use super::PATIENCE;
-use super::program::binary;
+use super::program::{binary, uses_earlier};
 
 /// The smallest screen that a till supports.
 const SIZE: PtySize = PtySize { rows: 24, cols: 80, pixel_width: 0, pixel_height: 0 };
@@ -78,14 +78,16 @@ pub(crate) struct Terminal {
 impl Terminal {
     /// Run `store-node till` with these settings.
     pub(crate) fn open(settings: &Path) -> Terminal {
-        let pair = native_pty_system().openpty(SIZE).expect("a terminal can be opened");
+        // Tills of the first release need one more row.
+        let size = PtySize { rows: SIZE.rows + u16::from(uses_earlier()), ..SIZE };
+        let pair = native_pty_system().openpty(size).expect("a terminal can be opened");
         let mut command = CommandBuilder::new(binary("store-node"));
         command.args([Path::new("till"), Path::new("--config"), settings]);
         command.env("TERM", "xterm-256color");
         let child = pair.slave.spawn_command(command).expect("the till starts");
         let mut output = pair.master.try_clone_reader().expect("a terminal can be read");
         let keys = pair.master.take_writer().expect("a terminal can be written to");
-        let [rows, columns] = [SIZE.rows, SIZE.cols].map(|count| count.try_into().expect("not zero"));
+        let [rows, columns] = [size.rows, size.cols].map(|count| count.try_into().expect("not zero"));
         let (show, shown) = watch::channel(Shown::default());
         std::thread::spawn(move || {
             let mut parser = vt100::Parser::new(rows, columns, 0);
