@@ -28,6 +28,7 @@ pub mod m20261128_identity;
 pub mod m20261128_recovery;
 pub mod m20261129_months;
 pub mod m20261220_due;
+pub mod m20261225_account_terms;
 pub mod m20261225_imports;
 pub mod m20261225_user_stores;
 pub mod m20261225_voids;
@@ -97,7 +98,7 @@ pub struct AccountsMigrator;
 
 impl MigratorTrait for AccountsMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
-        vec![Box::new(m20261126_accounts::Migration)]
+        vec![Box::new(m20261126_accounts::Migration), Box::new(m20261225_account_terms::Migration)]
     }
 }
 

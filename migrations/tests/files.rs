@@ -2,9 +2,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a test binary: a failed step is a failed test")]
 
-use migrations::backup;
 use migrations::database::Database;
 use migrations::writes::Writes;
+use migrations::{AccountsMigrator, backup, m20261126_accounts};
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement, Value};
 use sea_orm_migration::{MigrationName, MigrationTrait, MigratorTrait, SchemaManager, async_trait};
 
@@ -101,4 +101,22 @@ async fn a_backup_leaves_out_logs_and_what_an_earlier_one_replaced() {
     assert_eq!(backup::back_up(&data, &copy).await.unwrap(), 2);
     assert!(copy.join("node.sqlite").is_file() && copy.join("key.pem").is_file());
     assert_eq!(backup::put_back(&copy, &data).unwrap(), Some(data.join("replaced-2")));
+}
+
+struct FirstAccounts;
+
+impl MigratorTrait for FirstAccounts {
+    fn migrations() -> Vec<Box<dyn MigrationTrait>> {
+        vec![Box::new(m20261126_accounts::Migration)]
+    }
+}
+
+#[tokio::test]
+async fn an_account_book_of_the_first_release_is_kept_to_go_back_to() {
+    let folder = tempfile::tempdir().unwrap();
+    let [book, copy] = ["accounts.sqlite", "accounts.sqlite.before-upgrade"].map(|name| folder.path().join(name));
+    Database::open_sqlite::<FirstAccounts>(&book).await.unwrap().close().await.unwrap();
+    Database::open_sqlite::<AccountsMigrator>(&book).await.unwrap().close().await.unwrap();
+    assert!(copy.is_file());
+    Database::open_sqlite::<FirstAccounts>(&copy).await.unwrap();
 }
