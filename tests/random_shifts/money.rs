@@ -1,5 +1,5 @@
 //! Random sales, partial returns, points, gift cards and tenders in two stores: nobody can spend more than was given,
-//! and whatever is refunded was paid before.
+//! and refunds never exceed payments.
 //!
 //! The model knows only the closed receipts. Each customer finds the connected nodes in agreement, and a store is cut
 //! off only while all customers go to it: two offline stores cannot know of each other's returns.

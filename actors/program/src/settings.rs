@@ -91,9 +91,7 @@ pub fn read<T: DeserializeOwned>(
     prefix: &str,
     sections: &[Section],
 ) -> Result<(T, Sections), SettingsError> {
-    let refused = |reason: &dyn Display| {
-        SettingsError::new(file, reason.to_string().split_whitespace().collect::<Vec<_>>().join(" "))
-    };
+    let refused = |reason: &dyn Display| SettingsError::new(file, sheets::cell::single_spaced(&reason.to_string()));
     // The extension may be left out.
     let found = [file.to_owned(), file.with_added_extension("toml")].into_iter().find(|path| path.is_file());
     let found = found.ok_or_else(|| refused(&format!("configuration file \"{}\" not found", file.display())))?;

@@ -61,7 +61,8 @@ fn folded(cell: &str) -> Cow<'_, str> {
     single_spaced(&cell.nfkc().flat_map(char::to_lowercase).collect::<String>()).into()
 }
 
-fn single_spaced(text: &str) -> String {
+/// Trimmed, with one plain space between words.
+pub fn single_spaced(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 

@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 use std::io::{self, Write};
-use std::path::Path;
 
 use domain::money::Money;
 use rust_decimal::Decimal;
@@ -33,9 +32,9 @@ pub enum Format {
 }
 
 impl Format {
-    /// XLSX if the name ends so, else CSV.
-    pub fn of_path(path: &Path) -> Format {
-        if path.extension().is_some_and(|end| end.eq_ignore_ascii_case("xlsx")) { Format::Xlsx } else { Format::Csv }
+    /// `None` unless it is "csv" or "xlsx".
+    pub fn of_extension(extension: &str) -> Option<Format> {
+        [Format::Csv, Format::Xlsx].into_iter().find(|format| format.extension() == extension)
     }
 
     pub fn extension(self) -> &'static str {

@@ -38,7 +38,7 @@ pub(crate) async fn change(
     let mut records = books.decide(&input)?;
     let is_fixed = |discount: &Discount| discount.line.is_none() && matches!(discount.by, DiscountBy::Amount(_));
     if after.discount().is_zero() && after.discounts().iter().any(is_fixed) {
-        // Its goods are gone, and it would fall unchecked on whatever is scanned next.
+        // The discounted lines were voided. Remove the discount, or the next item would get it without approval.
         let removed = after.decide(&Input::RemoveDiscount { line: None }).map_err(refused)?;
         records.extend(removed.into_iter().map(Record::Receipt));
     }

@@ -211,7 +211,7 @@ impl Screen {
             self.started = true;
             self.closed = view.closed.clone().filter(|_| view.mode == TillMode::Selling);
         }
-        // Whoever comes back to a locked till types the PIN first, so that is where the cursor must be.
+        // At a locked till cashiers type the PIN first, so focus the PIN field.
         if let Some(locked) = view.locked.as_ref().filter(|_| !self.lock_seen && !self.scripted) {
             self.sign_on = Form::filled(kind, &locked.number.0);
             self.sign_on.go_to(FieldKind::Pin);
@@ -303,7 +303,7 @@ impl Screen {
             Stage::Form => return self.scan_on_form(data),
             Stage::Back => return self.scan_on_back(data),
             Stage::Sale => {}
-            // Another item changes the total, so the amount typed so far is discarded.
+            // A new item changes the total, so clear the typed amount.
             Stage::Payment { begun: false } => self.entry.clear(),
             Stage::Report if view.mode == TillMode::Selling => self.page = Page::Base,
             Stage::Payment { begun: true } | Stage::Terminal { .. } => {

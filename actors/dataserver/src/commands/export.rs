@@ -20,8 +20,8 @@ pub enum What {
 }
 
 pub(super) async fn run(What::Items { file, at }: What) -> anyhow::Result<()> {
-    let fits = |format: &Format| file.extension().is_some_and(|end| end.eq_ignore_ascii_case(format.extension()));
-    let Some(format) = [Format::Csv, Format::Xlsx].into_iter().find(fits) else {
+    let extension = file.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
+    let Some(format) = Format::of_extension(&extension) else {
         bail!("{}: the name must end in .csv or .xlsx", file.display());
     };
     let db = at.read_only().await?;

@@ -59,7 +59,7 @@ impl Draft {
 #[derive(Default)]
 pub(super) struct Batch {
     pub(super) drafts: Vec<Draft>,
-    /// The kind of note and the line of each row that is no item of its own.
+    /// The reason and the line number of each skipped row.
     pub(super) skipped: Vec<(&'static str, u64)>,
     pub(super) bytes_done: u64,
     pub(super) is_last: bool,
@@ -99,7 +99,7 @@ pub(super) fn tax_of_column(name: &str) -> Option<Decimal> {
 
 /// A code from a text of any length; the same text always gives the same code.
 pub(super) fn code_from(text: &str) -> String {
-    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let text = cell::single_spaced(text);
     if text.chars().count() <= CODE_CHARS_MAX { text } else { format!("{text:.40}~{}", digest(&text)) }
 }
 
@@ -143,7 +143,7 @@ impl Drafts {
         Ok(batch)
     }
 
-    /// Whether the row is no item. What it says about the items below it is kept.
+    /// Whether to skip the row. A heading or parent product is remembered for the items below it.
     fn skips(&mut self, row: &Row) -> bool {
         let layout = &self.layout;
         let cell = |field| layout.cell(row, field).unwrap_or_default();

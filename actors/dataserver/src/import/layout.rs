@@ -173,7 +173,7 @@ impl Layout {
     ) -> Result<Layout, Mistake> {
         let mut seen = HashSet::new();
         let column = |(at, name): (usize, &String)| {
-            let name = format!("{:.80}", name.split_whitespace().collect::<Vec<_>>().join(" "));
+            let name = format!("{:.80}", sheets::cell::single_spaced(name));
             let is_own = !name.is_empty() && seen.insert(name.to_lowercase());
             ColumnView { name: if is_own { name } else { format!("#{} {name}", at + 1) }.trim().into(), field: None }
         };

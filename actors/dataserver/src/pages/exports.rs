@@ -34,8 +34,7 @@ pub(super) async fn page(page: Page<ViewCatalogue, Catalogue>, asked: Query<Aske
 
 /// The file is complete before its first byte is sent, so that a failure cannot pass for a shorter catalogue.
 pub(super) async fn download(catalogue: &Catalogue, words: &Words, extension: &str) -> Answer {
-    let format = [Format::Csv, Format::Xlsx].into_iter().find(|format| format.extension() == extension);
-    let format = format.ok_or_else(|| Refusal::bad_request(words.say("export-formats")))?;
+    let format = Format::of_extension(extension).ok_or_else(|| Refusal::bad_request(words.say("export-formats")))?;
     let permit = EXPORTS.try_acquire().map_err(|_| Refusal::busy(words.say("export-busy")))?;
     let file = tempfile::tempfile_in(&*catalogue.data).map_err(Refusal::failed)?;
     let (mut file, _) = answered(words, Ok(export::items(&catalogue.reader, format, file).await))?;

@@ -63,7 +63,7 @@ fn a_stale_form_keeps_both_peoples_changes_in_every_kind_of_field() {
     let theirs = record(false, 1, "2.00", &["2.00"], &[], &["F1", "F2"]);
     let typed = record(true, 7, "3.00", &["1.00", "2.00", "5.00"], &["a", "b"], &["F1", "F3"]);
     let check = |current, sent: &Filled| stale::check(&words(), &fields(), &fill(&fields(), current), sent);
-    assert!(check(&opened, &sent(&opened, &typed)).is_none(), "nobody else changed it");
+    assert!(check(&opened, &sent(&opened, &typed)).is_none(), "the stored record is unchanged");
     assert!(check(&typed, &sent(&opened, &typed)).is_none(), "a double click");
 
     let told = check(&theirs, &sent(&opened, &typed)).unwrap();

@@ -337,7 +337,7 @@ impl Screen {
             return self.open_menu();
         }
         if view.mode == TillMode::Locked && !self.scripted && matches!(key.code, KeyCode::Up | KeyCode::Esc) {
-            // ↑ is for another operator. Esc leads back to the PIN, where whatever is typed stays hidden.
+            // ↑ switches the operator. Esc returns to the masked PIN field.
             self.sign_on.again();
             self.lock_seen = key.code == KeyCode::Up;
             return None;

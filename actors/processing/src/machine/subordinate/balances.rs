@@ -96,6 +96,11 @@ impl Subordinate {
         }
     }
 
+    /// What this store may spend of the wallet, in minor units.
+    pub(super) fn spendable(&self, wallet: AccountId, day: Day) -> i64 {
+        self.right(wallet, day) - self.excess(wallet, day)
+    }
+
     /// The part of the right that the whole balance does not cover. Prepaid and credit wallets have none: nothing is
     /// taken back from them, and they may go below zero.
     pub(super) fn excess(&self, wallet: AccountId, day: Day) -> i64 {

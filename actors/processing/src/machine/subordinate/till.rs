@@ -55,7 +55,7 @@ impl Subordinate {
         let wallets = customer.wallets.iter().map(|held| {
             let account = customer.account(held.wallet, held.asset);
             let right = account.at(AccountKind::Escrow, self.me);
-            let here = self.right(account, now.moment.day) - self.excess(account, now.moment.day);
+            let here = self.spendable(account, now.moment.day);
             let (balance, gift_card) = (self.balance(account), self.gift_cards.get(&account));
             let expiring = self.book.ledger.lots(right).find(|lot| lot.slice.expires_on != NEVER && lot.free() > 0);
             let given = self.given.get(&account);
@@ -97,7 +97,7 @@ impl Subordinate {
         let account = customer.account(asked.wallet, asked.asset);
         let amount = asked.amount.minor();
         let known = self.book.ledger.known(operation(asked.operation).line(HELD)).is_some();
-        let here = self.right(account, now.moment.day) - self.excess(account, now.moment.day);
+        let here = self.spendable(account, now.moment.day);
         (!known && customer.has(asked.wallet, asked.asset) && here < amount).then_some((account, amount))
     }
 
