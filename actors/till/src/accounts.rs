@@ -35,7 +35,7 @@ pub(crate) use gift::{check_load, check_loads};
 pub(crate) use identify::{CustomerAnswered, customer_digits};
 pub(crate) use limits::{permit_given, permit_given_by};
 pub(crate) use release::Released;
-pub(crate) use settles::{refund_to_accounts, settle, settles, settling};
+pub(crate) use settles::{refund_to_accounts, settle, settled_without, settles, settling};
 pub(crate) use witness::Told;
 use witness::Witness;
 

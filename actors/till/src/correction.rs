@@ -93,7 +93,8 @@ fn sold_again(books: &Books, found: &FoundReceipt) -> Result<Draft, TillError> {
         new.off.retain(|off| off.by != OffBy::Rounding);
         let rounded_off = off::sum(&line.off) - off::sum(&new.off);
         (new.amount, new.vat) = (Some(line.amount + rounded_off), new.vat.filter(|_| rounded_off.is_zero()));
-        (new.source, new.of_line, new.traits.no_discount) = (LineSource::Label, None, true);
+        // It keeps `of_line`, by which parking knows that its sums are final.
+        (new.source, new.traits.no_discount) = (LineSource::Label, true);
         (new.traits.group, new.traits.deposit_of) = (before.group.clone(), before.deposit_of.and_then(renumbered));
         lines.push(new);
     }

@@ -2,12 +2,14 @@
 //!
 //! Parking ends a receipt: its number is used up, and its goods continue on a new one. The store keeps the parked
 //! receipts of all its tills and hands each to only one till. Offline, a till can recall only its own.
+//!
+//! A parked line with `of_line` repeats a line of a corrected sale: its price, discount and VAT are final.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use domain::ids::ReceiptId;
-use domain::receipt::{Input, LineSource, Mark, NewLine, ReceiptKind};
+use domain::receipt::{Input, LineSource, Mark, NewLine, PriceVat, ReceiptKind, VatRounding};
 use domain::refusal::Refusal;
 use link::requests::{LIST_PARKED, TAKE_PARKED};
 use messages::v1::document::{Document, ParkedRecalled, ReceiptParked};
@@ -45,7 +47,10 @@ impl Till {
         let records = books.decide(&input)?;
         // Parking releases any redeemed points.
         let parked = books.after_input(&input)?;
-        let ended = wire::receipt(&books.settings, books.shift()?.business_day, &parked, at, None);
+        let mut ended = wire::receipt(&books.settings, books.shift()?.business_day, &parked, at, None);
+        for (stored, line) in ended.lines.iter_mut().zip(parked.lines()) {
+            stored.of_line = line.of_line;
+        }
         let document = ReceiptParked { receipt: ended.clone(), name: name.clone() };
         let changes = Changes {
             records,
@@ -140,6 +145,9 @@ async fn go_on_with(
     let operator = books.signed_on()?.number.clone();
     let mut opening = books.opening(ReceiptKind::Sale, operator, None)?;
     opening.recalled = Some(parked.uid);
+    if parked.lines.iter().any(|line| line.of_line.is_some() && !line.voided) {
+        (opening.price_vat, opening.vat_rounding) = (PriceVat::Included, VatRounding::Line);
+    }
     let recalled = ParkedRecalled {
         store: books.settings.store.clone(),
         till: books.settings.till,
@@ -220,6 +228,12 @@ async fn taken_up(
         NewLine { amount, source, ..entered(code, name, line.unit_price, line.quantity, line.vat_rate) }
     };
     let mut new = match item {
+        _ if line.of_line.is_some() => {
+            let mut new = kept(Some(line.amount), LineSource::Label);
+            (new.off, new.vat, new.of_line) = (line.off.clone(), Some(line.vat), line.of_line);
+            (new.traits.group, new.traits.unit, new.traits.no_discount) = (line.group.clone(), line.unit, true);
+            new
+        }
         // A label's sum is final.
         Some(item) if !by_price => {
             NewLine { traits: line_of(item, line.quantity).traits, ..kept(Some(regular), LineSource::Label) }

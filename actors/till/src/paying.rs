@@ -9,7 +9,7 @@ use domain::tender::{TenderKind, Wallet};
 use messages::v1::settings::CashRules;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::accounts::permit_given;
+use crate::accounts::{permit_given, settled_without};
 use crate::books::{Books, refused};
 use crate::counter::terminal::{Said, asked};
 use crate::store::Changes;
@@ -131,13 +131,22 @@ impl Till {
             return Err(refused(Refusal::PaymentBegun));
         }
         let by = receipt.gives_back(line).map_err(refused)?;
+        let in_part = by.is_some_and(|(place, _, amount)| !receipt.is_whole(place, amount));
+        if in_part && receipt.opening().kind == ReceiptKind::Return {
+            // A terminal undoes a part by refunding it, which would pay the customer a second time.
+            return Err(refused(Refusal::PaymentNotReversed));
+        }
+        let settled = Box::pin(settled_without(&self.books, line)).await?;
         let by = by.map(|(place, tender, amount)| (place, tender.clone(), amount));
         let less = receipt.lines().iter().find(|open| open.number == line).map_or(Money::ZERO, |line| line.amount);
         let voids = receipt.voids() + less;
         self.books.require(Asked::Voids { sum: voids }).await?;
         match by {
             Some((place, tender, amount)) => self.reverse(place, &tender, amount, Some(line)).await?,
-            None => self.books.record(&Input::TakeOut { line, reversed: None }).await?,
+            None => {
+                let taken_out = self.books.decide(&Input::TakeOut { line, reversed: None })?;
+                self.books.commit(Changes::of(settled.into_iter().chain(taken_out).collect())).await?;
+            }
         }
         self.devices.trouble = None;
         self.finish_and_hand_over().await

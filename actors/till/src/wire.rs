@@ -5,7 +5,7 @@ use domain::journal::Head;
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::account::Movement;
 use domain::receipt::off::parts_of;
-use domain::receipt::{Discount, DiscountBy, Line, Receipt, Sign, Tender};
+use domain::receipt::{Discount, DiscountBy, Line, LineSource, Receipt, Sign, Tender};
 use domain::returns::SoldLine;
 use domain::shift::Shift;
 use domain::vat::VatRate;
@@ -68,7 +68,8 @@ pub(crate) fn line(line: &Line) -> v1::ReceiptLine {
         vat_rate: line.vat_rate,
         vat: line.vat,
         voided: line.voided,
-        of_line: line.of_line,
+        // The line of a corrected sale returns nothing.
+        of_line: line.of_line.filter(|_| line.source != LineSource::Label),
         mark: line.traits.mark.as_ref().map(|mark| mark.identity.clone()),
         deposit_of: line.traits.deposit_of,
         group: line.traits.group.clone(),

@@ -8,11 +8,11 @@
 
 use std::collections::BTreeMap;
 
-use domain::loyalty::{self, Award, Facts, Line as Goods, Programme, Sold, phone};
+use domain::loyalty::{self, Award, Clawback, Facts, Line as Goods, Programme, Sold, phone};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::account::{Lot, Movement, MovementKind, operation_of, points_of};
-use domain::receipt::{Input, Receipt, ReceiptKind, State, Tender};
+use domain::receipt::{Event, Input, Receipt, ReceiptKind, State, Tender};
 use domain::refusal::Refusal;
 use domain::tender::{TenderKind, Wallet};
 use messages::v1::accounts::{AccountOperation, Customer};
@@ -24,7 +24,8 @@ use uuid::Uuid;
 
 use super::Accounts;
 use crate::books::{Books, not_read, refused};
-use crate::finding::ask_above;
+use crate::desk::Record;
+use crate::finding::{ask_above, sale};
 use crate::store::{self, Changes};
 use crate::wire::{self, returned};
 
@@ -95,6 +96,33 @@ pub(crate) async fn settle(books: &mut Books, settling: Settling) -> Result<(), 
         records.extend(books.decide(&Input::Tender { tender, rounding: None })?);
     }
     books.commit(Changes::of(records)).await
+}
+
+/// What the paid return does to points once `line` and its deposits are taken out; to be committed with their removal.
+/// `None` if the open receipt is no return that moves points. Fails if the sale cannot be read.
+pub(crate) async fn settled_without(books: &Books, line: u32) -> Result<Option<Record>, TillError> {
+    let Some(receipt) = books.receipt() else { return Ok(None) };
+    let mut settled = receipt.movements();
+    settled.retain(|moved| moved.wallet == Wallet::Points);
+    let Some(of) = receipt.opening().of.filter(|_| !settled.is_empty()) else { return Ok(None) };
+    let found = sale(books, of).await?;
+    let mut after = receipt.clone();
+    for out in receipt.live_lines().filter(|out| out.number == line || out.traits.deposit_of == Some(line)) {
+        after.apply(&Event::LineVoided { line: out.number });
+    }
+    let (before, now) = (earned_back(books, &found, &coming_back(receipt)), coming_back(&after));
+    let mut movements = Vec::from_iter(points_back(&found, &now));
+    for (programme, mut movement) in earned_back(books, &found, &now) {
+        let of_award = |moved: &Movement| (moved.of == movement.of).then_some(moved.amount);
+        let wanted: Money = before.iter().filter_map(|(_, moved)| of_award(moved)).sum();
+        let taken: Money = settled.iter().filter_map(of_award).sum();
+        // The money withheld stays withheld, so the points that it paid for are not taken as well.
+        let paid_for = if programme.clawback == Clawback::ReduceRefund { wanted - taken } else { Money::ZERO };
+        movement.amount = (movement.amount - paid_for).min(taken);
+        movement.lots = Lot::last(&movement.lots, Money::ZERO, movement.amount);
+        movements.extend(Some(movement).filter(|movement| movement.amount.is_positive()));
+    }
+    Ok(Some(Record::Receipt(Event::AccountsSettled { movements })))
 }
 
 fn earned_back(books: &Books, found: &FoundReceipt, now: &BTreeMap<u32, Quantity>) -> Vec<(Programme, Movement)> {

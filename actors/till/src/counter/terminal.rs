@@ -10,6 +10,7 @@ use domain::tender::{TenderKind, Terminal};
 use messages::v1::till::{TillError, TillReply};
 
 use super::Devices;
+use crate::accounts::settled_without;
 use crate::books::{Books, refused};
 use crate::settings::SagaStep;
 use crate::store::Changes;
@@ -86,6 +87,11 @@ impl Devices {
     pub(crate) async fn store_yes(&mut self, books: &mut Books, proof: Proof) -> Result<AskedFor, TillError> {
         books.step(SagaStep::TerminalAnswered);
         let Some(asked) = asked(books) else { return Err(refused(Refusal::NothingWaits)) };
+        let settled = match asked.for_what {
+            AskedFor::Reversal { line: Some(line), .. } => Box::pin(settled_without(books, line)).await,
+            _ => Ok(None),
+        };
+        let settled = settled.map_err(|error| self.wait_for_terminal(books, error.to_string().into()))?;
         let records = books.decide(&match &asked.for_what {
             AskedFor::Reversal { line: Some(line), .. } => Input::TakeOut { line: *line, reversed: Some(proof) },
             AskedFor::Reversal { line: None, .. } => Input::Reversed { proof },
@@ -94,7 +100,7 @@ impl Devices {
                 Input::Tender { tender, rounding: None }
             }
         })?;
-        if let Err(error) = books.commit(Changes::of(records)).await {
+        if let Err(error) = books.commit(Changes::of(settled.into_iter().chain(records).collect())).await {
             // The bank has moved the money; the till asks for the outcome again when it resumes.
             return Err(self.wait_for_terminal(books, error.to_string().into()));
         }

@@ -12,9 +12,10 @@ use domain::tender::TenderKind::{Card, Cash, Points};
 use domain::tender::{TenderKind, Wallet};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::Loyalty;
+use messages::v1::till::TillCommand;
 use till::SagaStep;
 
-use crate::accounts::{CARD, card, points, programme, settle, with_accounts};
+use crate::accounts::{CARD, burn, card, points, programme, settle, with_accounts};
 use crate::shop::accounts::POINTS;
 use crate::shop::{Counter, Shop, back, close_shift, closed, money, pay};
 
@@ -85,7 +86,7 @@ fn less_money_goes_back_for_points_that_are_spent() {
         assert_eq!(taken_back(&second), Vec::<String>::new());
         settle(&shop, counter).await;
         assert_eq!(points(&shop), Money::ZERO);
-        let totals = counter.give(messages::v1::till::TillCommand::ReportX).await.totals.expect("totals");
+        let totals = counter.give(TillCommand::ReportX).await.totals.expect("totals");
         assert_eq!((totals.returns, totals.returns_count), (money("698.00"), 2));
         assert_eq!(totals.cash_expected, money("49.00"), "what was kept is in the drawer");
         counter.verify().await;
@@ -211,4 +212,71 @@ fn fault_power_cut_while_money_is_kept() {
             counter.verify().await;
         });
     }
+}
+
+/// Returns all of a sale while the fiscal device refuses, and takes the first line out.
+async fn return_without_first_line(shop: &Shop, counter: &Counter, sale: &Receipt) -> Receipt {
+    shop.emulator.set_fault(Fault::Refuse(0x33));
+    assert_eq!(counter.refused(back(sale.uid, &[], Card)).await, "waiting");
+    shop.emulator.set_fault(Fault::None);
+    closed(counter.give(TillCommand::TakeOut { line: 1 }).await)
+}
+
+#[test]
+fn a_line_taken_out_of_a_refunded_return_keeps_its_points() {
+    let shop = with_accounts(Shop::new());
+    shop.run(async |counter| {
+        counter.open_shift("0.00").await;
+        counter.sell("1", "COFFEE").await;
+        counter.sell("1", "SHAMPOO").await;
+        counter.give(card()).await;
+        counter.give(burn("100.00")).await;
+        counter.give(pay(Card, "50.00")).await;
+        let sale = closed(counter.cash("458.00").await);
+        let returned = return_without_first_line(&shop, counter, &sale).await;
+        assert_eq!(taken_back(&returned), ["21.00"]);
+        assert_eq!(returned.points.expect("points").burned, sale.lines[1].points);
+        closed(counter.give(back(sale.uid, &[], Cash)).await);
+        settle(&shop, counter).await;
+        assert_eq!(points(&shop), money("1000.00"));
+        counter.verify().await;
+    });
+}
+
+#[test]
+fn a_line_taken_out_leaves_spent_points_paid_for_once() {
+    // Of 60 points, 26 are for the shampoo. The customer has 50, so 10.00 may be withheld.
+    for (clawback, wanted) in
+        [(Clawback::ReduceRefund, "16.00"), (Clawback::Forgive, "26.00"), (Clawback::Owe, "26.00")]
+    {
+        let shop = shop(clawback);
+        shop.run(async |counter| {
+            counter.open_shift("0.00").await;
+            counter.sell("1", "COFFEE").await;
+            counter.sell("1", "SHAMPOO").await;
+            counter.give(card()).await;
+            counter.give(pay(Card, "50.00")).await;
+            let sale = closed(counter.cash("558.00").await);
+            next_day(&shop, counter, "558.00").await;
+            has(&shop, "50.00");
+            assert_eq!(taken_back(&return_without_first_line(&shop, counter, &sale).await), [wanted], "{clawback:?}");
+        });
+    }
+}
+
+#[test]
+fn a_line_taken_out_is_never_refunded_to_the_card_again() {
+    let shop = Shop::new();
+    shop.run(async |counter| {
+        counter.open_shift("0.00").await;
+        counter.sell("1", "COFFEE").await;
+        counter.sell("1", "SHAMPOO").await;
+        let sale = closed(counter.give(pay(Card, "608.00")).await);
+        shop.emulator.set_fault(Fault::Refuse(0x33));
+        assert_eq!(counter.refused(back(sale.uid, &[], Card)).await, "waiting");
+        shop.emulator.set_fault(Fault::None);
+        assert_eq!(counter.refused(TillCommand::TakeOut { line: 1 }).await, "payment_not_reversed");
+        assert_eq!(closed(counter.give(TillCommand::Resume).await).total, sale.total);
+        assert_eq!(shop.card.charges().len(), 2);
+    });
 }

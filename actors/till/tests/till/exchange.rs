@@ -5,9 +5,10 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use devices::sim::fault::Fault;
 use domain::ids::ReceiptId;
+use domain::receipt::PriceVat;
 use domain::tender::TenderKind::{self, Card, Cash};
 use messages::v1::document::AuditKind;
-use messages::v1::settings::CashRules;
+use messages::v1::settings::{CashRules, TaxRules};
 use messages::v1::till::{TillCommand, TillReply};
 use till::SagaStep;
 
@@ -228,4 +229,33 @@ fn a_declined_refund_lets_no_goods_in_and_none_out_of_a_correction() {
         assert_eq!(pair(&counter.give(pay(Card, "356.00")).await), ["cash 356.00", "card 356.00"]);
         agree(&shop, counter).await;
     });
+}
+
+#[test]
+fn a_parked_correction_keeps_its_discounts_prices_and_vat() {
+    for price_vat in [PriceVat::Included, PriceVat::Added] {
+        let shop = Shop::new();
+        shop.set(&TaxRules { price_vat, ..TaxRules::default() });
+        shop.run(async |counter| {
+            counter.open_shift("0.00").await;
+            counter.sell("1", "COFFEE").await;
+            counter.sell("2", "MILK").await;
+            counter.give(percent(Some(1), 500)).await;
+            let sale = closed(counter.cash("1000.00").await);
+            shop.card.set_fault(Fault::Refuse(5));
+            assert_eq!(counter.refused(TO_CARD).await, "terminal");
+            shop.card.set_fault(Fault::None);
+            let mut milk = counter.item("MILK").await;
+            milk.price = money("99.00").into();
+            counter.put_item(&milk).await;
+            for _ in 0..2 {
+                counter.give(TillCommand::Park { name: String::new() }).await;
+                counter.give(TillCommand::Recall { parked: None }).await;
+                assert_eq!(counter.view().await.due, sale.total, "{price_vat:?}");
+            }
+            let again = closed(counter.give(pay(Card, &sale.total.to_string())).await);
+            assert_eq!((again.lines, again.vat), (sale.lines, sale.vat), "{price_vat:?}");
+            agree(&shop, counter).await;
+        });
+    }
 }
