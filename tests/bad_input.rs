@@ -129,7 +129,11 @@ fn a_script_that_is_not_there() {
 fn a_catalogue_with_bad_rows_names_each_and_changes_nothing() {
     const ROWS: &str = "code,name,price,vat,barcodes\nMILK,Milk,89.90,10,4600000000015\nBREAD,Bread,4x.50,10,\n\
                         TEA,Tea,1.00,10,4600000000023\n,Nothing,1.00,10,\nSALT,Salt,1.00,17,\n";
-    let folder = folder_with(&[("items.csv", ROWS), ("head.csv", "code,price\nMILK,89.90\n")]);
+    let folder = folder_with(&[
+        ("items.csv", ROWS),
+        ("head.csv", "code,price\nMILK,89.90\n"),
+        ("two.csv", "name,price,name,price\n"),
+    ]);
     let import = |file: &str, expected: &Expect| {
         check(folder.path(), "hq-node", &["import", "items", file, "--data", "hq"], expected);
     };
@@ -140,6 +144,7 @@ fn a_catalogue_with_bad_rows_names_each_and_changes_nothing() {
             items.csv:3 price: "4x.50" is not an amount of money: digits with at most two decimals are expected
             items.csv:4 barcodes: 4600000000023 has a wrong check digit: 2 is expected
             items.csv:5 code: it is empty
+            To import the other rows, add --skip-bad.
             hq-node: items.csv was not imported: 3 rows cannot be used, nothing was changed
         "#]],
     );
@@ -149,6 +154,14 @@ fn a_catalogue_with_bad_rows_names_each_and_changes_nothing() {
             exit 1
             head.csv:2 code: MILK is not in the catalogue, and a new item needs a name
             hq-node: head.csv was not imported: 1 rows cannot be used, nothing was changed
+        "#]],
+    );
+    import(
+        "two.csv",
+        &expect![[r#"
+            exit 1
+            To choose a column, add --map 'COLUMN=FIELD', such as --map '#2=name' for the second.
+            hq-node: two.csv:1 name: this column appears twice: map #1 or #3 to this field
         "#]],
     );
     import(

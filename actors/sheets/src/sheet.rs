@@ -190,6 +190,15 @@ impl Sheet {
         &self.layout.source
     }
 
+    /// The names of the visible worksheets that are not read; none for CSV.
+    pub fn other_worksheets(&self) -> Vec<String> {
+        let name = |source| match source {
+            Source::Workbook { sheet, .. } => Some(excerpt(&sheet)),
+            Source::Csv { .. } => None,
+        };
+        self.rows.sources().into_iter().filter(|source| source != self.source()).filter_map(name).collect()
+    }
+
     pub fn decimals(&self) -> Decimals {
         self.layout.decimals
     }

@@ -65,6 +65,9 @@ import-note-no-code = No code in the file; the ID, barcode or name is used as th
 import-note-code-taken = An earlier line has the same code; this item gets another ({ $count })
 import-note-no-price = New items without a price; the cashier enters it until one is imported ({ $count })
 import-note-no-vat = No VAT rate in the file; new items get VAT { $about } ({ $count })
+import-note-name-cut = Names that were too long and were shortened ({ $count })
+import-note-only-code = Lines with nothing but a code were skipped ({ $count })
+import-note-other-sheets = Other worksheets were not read; choose each by name to import it ({ $count })
 import-note-gap = Empty price or VAT rate; the current one is kept ({ $count })
 import-note-taxes = VAT is the sum of an item's taxes, rounded to two decimals and taken as included in the price
 import-note-other-unit = Units other than piece and kilogram are ignored; new items are sold by the piece ({ $count })
@@ -98,6 +101,7 @@ export-formats = The format must be csv or xlsx.
 export-busy = Too many exports are running. Try again in a minute.
 bad-no-key-column = no such column was found: name one in the header, or map one to this field
 bad-only-column = no other column is known: rename the others, or map them to fields
+bad-same-columns = this column appears twice: map #{ $first } or #{ $second } to this field
 bad-map = "{ $given }" is not COLUMN=FIELD with one of the fields { $known }
 bad-no-item = { $given } is not in the catalogue, and a new item needs a name
 bad-several-items = { $given } belongs to several items ({ $codes }): give the code

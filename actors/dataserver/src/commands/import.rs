@@ -11,8 +11,8 @@ use program::office::Office;
 
 use super::publish;
 use crate::import::view::FieldChange;
-use crate::invalid::english;
-use crate::requests::{Import, ImportOptions, ImportPhase, ImportView, Step, Subject};
+use crate::invalid::{Invalid, english};
+use crate::requests::{Import, ImportOptions, ImportPhase, ImportView, PublishError, Step, Subject};
 
 #[derive(Debug, Subcommand)]
 pub enum What {
@@ -52,11 +52,22 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
             let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy().into_owned();
             Step::Begin { file, name, scratch, options }
         });
-        let outcome = change.import.ask_within(Import::DEADLINE, Import { subject, id: None, step }).await??;
-        outcome.await.context("the import was interrupted")
+        let outcome = change.import.ask_within(Import::DEADLINE, Import { subject, id: None, step }).await?;
+        if let Err(PublishError::Invalid(failure)) = &outcome {
+            suggest_map(failure);
+        }
+        outcome?.await.context("the import was interrupted")
     })
     .await?;
     report(&view)
+}
+
+/// The texts of mistakes serve the pages too, so they name no flags.
+fn suggest_map(failure: &Invalid) {
+    let keys = ["bad-no-key-column", "bad-only-column", "bad-same-columns"];
+    if matches!(failure, Invalid::Row { mistake, .. } if keys.contains(&mistake.key)) {
+        eprintln!("To choose a column, add --map 'COLUMN=FIELD', such as --map '#2=name' for the second.");
+    }
 }
 
 /// The outcome goes to standard output; how the file was read, warnings and bad rows go to standard error.
@@ -96,8 +107,16 @@ fn report(view: &ImportView) -> anyhow::Result<()> {
             );
         }
         (_, Some(failure)) if *changed > 0 => bail!("{name}: stopped after {changed} {things}: {failure}"),
-        (_, Some(failure)) => bail!("{name}: nothing was changed: {failure}"),
-        (_, None) => bail!("{name} was not imported: {bad_rows} rows cannot be used, nothing was changed"),
+        (_, Some(failure)) => {
+            suggest_map(failure);
+            bail!("{name}: nothing was changed: {failure}")
+        }
+        (_, None) => {
+            if view.rows > *bad_rows {
+                eprintln!("To import the other rows, add --skip-bad.");
+            }
+            bail!("{name} was not imported: {bad_rows} rows cannot be used, nothing was changed")
+        }
     }
     Ok(())
 }

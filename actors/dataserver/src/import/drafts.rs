@@ -131,6 +131,10 @@ impl Drafts {
                 batch.skipped.push(("skipped", line));
                 continue;
             }
+            if self.has_only_code(&row) {
+                batch.skipped.push(("only-code", line));
+                continue;
+            }
             bytes += self.layout.places.iter().map(|(_, at)| row.cell(*at).len()).sum::<usize>();
             let draft = self.draft(&row).unwrap_or_else(|bad| Draft { line, mistake: Some(bad), ..Draft::default() });
             if self.last.as_mut().is_some_and(|last| last.absorb(&draft)) {
@@ -141,6 +145,15 @@ impl Drafts {
         }
         batch.bytes_done = self.sheet.bytes_done();
         Ok(batch)
+    }
+
+    /// 1C exports entries that were created and never filled in. A row that was cut off is not one of them.
+    fn has_only_code(&self, row: &Row) -> bool {
+        !self.layout.is_native
+            && self.layout.cell(row, "name") == Some("")
+            && self.layout.cell(row, "code").is_some_and(|code| !code.is_empty())
+            && row.filled() == 1
+            && row.check_width().is_ok()
     }
 
     /// Whether to skip the row. A heading or parent product is remembered for the items below it.
@@ -156,7 +169,9 @@ impl Drafts {
             }
             return true;
         }
-        if row.is_total() {
+        // A ruled line, or the signs of units under the header.
+        let is_filler = row.cells().flat_map(str::chars).all(|sign| "-–—_= %$€£₽₴".contains(sign));
+        if is_filler || row.is_total() {
             return true;
         }
         let is_folder = is_yes(cell("skip_row"));

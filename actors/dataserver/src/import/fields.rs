@@ -14,8 +14,11 @@ use super::drafts::{Draft, percent_in};
 
 /// The open price of an item that came without a price: the till asks for one, and never sells it for nothing.
 const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];
-/// What Square and Loyverse write for a price that is entered at the till.
-const NO_PRICE: [&str; 5] = ["", "variable", "Variable", "переменная", "змінна"];
+/// What Square and Loyverse write for a price that is entered at the till, and suppliers for one given on request.
+const NO_PRICE: &str = "variable|переменная|змінна|call|call for price|on request|price on request|poa|\
+                        по запросу|цена по запросу|договорная|звоните|за запитом|ціна за запитом|договірна";
+/// With an ellipsis after them, this many characters make the longest valid name.
+const CUT_NAME_CHARS: usize = 255;
 
 /// The kind of a note, what it is about, and the cell that caused it.
 pub(super) type Remark = (&'static str, &'static str, String);
@@ -31,6 +34,10 @@ pub(super) struct Reading {
     pub(super) is_native: bool,
     /// Another program wrote the file, with its own idea of a valid barcode.
     pub(super) is_export: bool,
+}
+
+fn is_no_price(text: &str) -> bool {
+    text.is_empty() || !text.contains(char::is_numeric) && NO_PRICE.split('|').any(|word| word == text.to_lowercase())
 }
 
 fn optional<T>(text: &str, read: impl FnOnce(&str) -> Result<T, Mistake>) -> Result<Option<T>, Mistake> {
@@ -67,7 +74,7 @@ impl Reading {
         let (mut has_price, mut has_vat) = (false, false);
         // The price comes last, since another column may allow its third decimal.
         for (column, text) in cells().filter(|cell| cell.0 != "price").chain(cells().filter(|cell| cell.0 == "price")) {
-            let is_gap = *column == "price" && NO_PRICE.contains(&text.as_str()) || *column == "vat" && text.is_empty();
+            let is_gap = *column == "price" && is_no_price(text) || *column == "vat" && text.is_empty();
             if is_gap && !self.is_native {
                 remarks.extend(old.map(|_| ("gap", "", String::new())));
                 continue;
@@ -114,7 +121,15 @@ impl Reading {
         let flag = |default| optional(text, cell::flag).map(|flag| flag.unwrap_or(default));
         let put_text = |field: &mut Option<String>| tidied(text, field.as_deref()).map(|text| put(field, text));
         let changed = match column {
-            "name" if text != item.name => Ok(put(&mut item.name, cell::text(text)?.into_owned())),
+            "name" if text != item.name => {
+                let mut name = cell::text(text)?.into_owned();
+                // Suppliers put whole descriptions there.
+                if !self.is_native && name.chars().count() > CUT_NAME_CHARS + 1 {
+                    name = format!("{name:.CUT_NAME_CHARS$}…");
+                    remarks.push(("name-cut", "", String::new()));
+                }
+                Ok(put(&mut item.name, name))
+            }
             "price" if item.three_decimals => Ok(put(&mut item.price, cell::price(text, self.decimals)?)),
             "price" => Ok(put(&mut item.price, Price::from(self.money(text)?))),
             "vat" => {

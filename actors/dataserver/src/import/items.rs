@@ -72,6 +72,9 @@ pub(crate) async fn check(check: Check<'_>, sheet: Sheet, vat: Option<&str>) -> 
     for column in layout.columns.iter().filter(|column| column.field == Some("tax")) {
         comparison.check.view.note("taxes", "", &column.name);
     }
+    for name in sheet.other_worksheets() {
+        comparison.check.view.note("other-sheets", "", name);
+    }
     let read = |mut drafts: Drafts| in_background(move || Ok((drafts.next_batch()?, drafts)));
     let mut next = Some(read(Drafts::new(sheet, layout.clone())));
     while let Some(reading) = next.take() {

@@ -285,7 +285,8 @@ impl Layout {
                 };
                 let taken = &self.columns[first].name;
                 if !self.mapping.fields.contains_key(&taken.to_lowercase()) {
-                    require!(header[first].to_lowercase() != header[at].to_lowercase(), field, "bad-column-twice");
+                    let differs = header[first].to_lowercase() != header[at].to_lowercase();
+                    require!(differs, field, "bad-same-columns", first = first + 1, second = at + 1);
                     let rival = &self.columns[at].name;
                     if !view.notes.iter().any(|note| note.examples.contains(rival)) {
                         view.note("rival-columns", taken, rival);

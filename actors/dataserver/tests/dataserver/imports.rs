@@ -103,7 +103,7 @@ async fn a_file_without_our_columns_is_refused_at_once() {
                 "items.csv:1 code: no such column was found: name one in the header, or map one to this field",
             ),
             ("code,colour\n", "items.csv:1 code: no other column is known: rename the others, or map them to fields"),
-            ("code,code,name,price,vat\n", "items.csv:1 code: this column appears twice"),
+            ("code,code,name,price,vat\n", "items.csv:1 code: this column appears twice: map #1 or #2 to this field"),
             ("", "items.csv: the file is empty"),
         ] {
             assert_eq!(hq.step(Subject::Items, hq.file(text, ImportOptions::default())).await.unwrap_err(), sentence);

@@ -172,3 +172,28 @@ async fn narrow_rows_of_woocommerce_and_gaps_of_1c_stop_nothing() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn fillers_long_names_and_prices_on_request_stop_nothing() {
+    let (longest, cut) = ("я".repeat(256), "я".repeat(255));
+    imports_as(
+        &format!("Код;Товар;Цена;НДС\n;;₽;%\n---;---;---;---\n1;{longest};Call;20\n2;;;\n3;{longest}я;По запросу;20\n"),
+        &[&format!("1|{longest}|open|20|pc||"), &format!("3|{cut}…|open|20|pc||")],
+        &["name-cut: 3", "no-price: 1; 3", "only-code: 5", "skipped: 2; 3"],
+    )
+    .await;
+}
+
+#[tokio::test]
+async fn doubtful_rows_are_still_refused() {
+    at_hq(async |hq| {
+        for (file, bad_rows) in [
+            ("Код;Товар;Цена\n1;;5\n2;Болт;сорок\n3\n", 3),
+            ("Товар;Цена\nБолт;5\nБолт;6\n", 1),
+            (&format!("code,name,price\n1,,\n2,Bolt,Call\n3,{},5\n", "a".repeat(257)), 3),
+        ] {
+            assert_eq!(hq.import(file.as_bytes(), false).await.bad_rows, bad_rows, "{file}");
+        }
+    })
+    .await;
+}

@@ -36,6 +36,7 @@ fn xlsx_cells_are_read_as_they_are_shown() {
         "|code|name 5:|00123|0.3|5.5%|20%|20|4600000000015|2026-01-31|1.23400000000000e17|0 6:|true|2"
     );
     assert_eq!(open(&bytes).unwrap().source().to_string(), "XLSX, \"Goods\"");
+    assert_eq!(open(&bytes).unwrap().other_worksheets(), ["Notes"]);
     let named = |name: &str| open_with(&bytes, &Options { encoding: None, sheet: Some(name.into()) });
     assert_eq!(named("notes").unwrap().header(), ["Read me"]);
     assert_eq!(named("Other").err().unwrap().key, "bad-sheet-name");
