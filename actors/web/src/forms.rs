@@ -44,6 +44,8 @@ pub enum Kind {
     Text,
     /// A search box.
     Search,
+    /// A calendar day, sent as 2026-01-31.
+    Day,
     /// Day and time.
     Moment,
     /// One per line.
@@ -212,6 +214,7 @@ fn value<'a>(field: &Field, filled: &'a Filled) -> Result<Value, Unusable<'a>> {
             let hundredths = amount(given).ok().and_then(|given| u32::try_from(given.minor()).ok());
             hundredths.ok_or(("form-not-percent", given))?.into()
         }
+        Kind::Day => given.parse::<chrono::NaiveDate>().map_err(|_| ("form-not-day", given))?.to_string().into(),
         Kind::Text | Kind::Search | Kind::Moment => given.into(),
         Kind::Texts => lines(given).map(Value::from).collect(),
         Kind::Area => given.replace("\r\n", "\n").into(),
@@ -330,6 +333,7 @@ fn draw_field<'a>(field: &'a Field, value: &'a str, filled: &Filled) -> Drawn<'a
         Kind::Limit => drawn.control = "limit",
         Kind::Text => (),
         Kind::Search => drawn.control = "search",
+        Kind::Day => drawn.control = "day",
         Kind::Moment => drawn.control = "moment",
         Kind::Amounts | Kind::Texts => (drawn.control, drawn.lines) = ("area", value.lines().count().max(4)),
         Kind::Area => (drawn.control, drawn.lines) = ("area", 16),

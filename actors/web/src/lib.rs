@@ -35,4 +35,4 @@ pub mod sign_in;
 pub mod site;
 pub mod table;
 pub mod texts;
-mod throttle;
+pub mod throttle;

@@ -35,6 +35,8 @@ impl Role {
                 Right::ChangePeople,
                 Right::OperateScales,
                 Right::CloseDays,
+                Right::FreeSeats,
+                Right::OperateExchange,
             ],
             Role::Shop => &[Right::ViewAccounts, Right::UseAccounts],
         }
@@ -149,5 +151,11 @@ rights! {
     OperateScales: "operate scales",
     /// Close a store's business days.
     CloseDays: "close business days",
+    /// Install a licence and release the seats of machines.
+    ManageLicence: "manage the licence",
+    /// Release the seat of a dead machine at its own store.
+    FreeSeats: "free licensed seats",
+    /// See what was exchanged with other back-offices, which includes sales, and send it again.
+    OperateExchange: "operate the exchange",
     OperateNode: "operate the node",
 }

@@ -25,6 +25,8 @@ pub struct Section {
     pub filter: Option<Form>,
     pub facts: Vec<(String, String)>,
     pub table: Option<Table>,
+    /// The name of the [`Fragment`](crate::live::Fragment) that replaces the table on a live page.
+    pub live: Option<&'static str>,
     /// How many rows are shown, if the table was cut.
     cut_at: Option<usize>,
     /// Labels and addresses.

@@ -23,6 +23,17 @@ pub struct MenuItem {
     pub right: Right,
 }
 
+/// A notice at the top of every page of the node.
+#[derive(Clone, Debug)]
+pub struct Banner {
+    pub text: String,
+    /// The feature's line of the menu that says more. It is linked for visitors who may follow it.
+    pub href: &'static str,
+    /// Red instead of amber.
+    pub is_urgent: bool,
+}
+
+type BannerSource = Arc<dyn Fn(&Words, &Visitor) -> Option<Banner> + Send + Sync>;
 type Share = Arc<dyn Fn(&mut ServiceConfig) + Send + Sync>;
 
 /// The pages of a feature.
@@ -35,6 +46,7 @@ pub struct Pages {
     for_stores: Vec<&'static str>,
     ground: Arc<dyn Any + Send + Sync>,
     share: Share,
+    banner: Option<BannerSource>,
 }
 
 impl Pages {
@@ -45,7 +57,13 @@ impl Pages {
             config.app_data(data.clone());
         };
         let for_stores = routes().iter().filter(|route| route.is_for_stores).map(|route| route.path).collect();
-        Pages { menu, texts: G::texts(), routes, for_stores, ground, share: Arc::new(share) }
+        Pages { menu, texts: G::texts(), routes, for_stores, ground, share: Arc::new(share), banner: None }
+    }
+
+    /// `source` gets the feature's texts. It is called for every page that is drawn, so it must only read memory.
+    #[must_use]
+    pub fn banner(self, source: impl Fn(&Words, &Visitor) -> Option<Banner> + Send + Sync + 'static) -> Pages {
+        Pages { banner: Some(Arc::new(source)), ..self }
     }
 }
 
@@ -85,6 +103,11 @@ impl Site {
             .filter(|(item, _)| visitor.may(item.right))
             .map(|(item, words)| (item.href, words.say(item.label)))
             .collect()
+    }
+
+    pub fn banners(&self, visitor: &Visitor) -> Vec<Banner> {
+        let of = |feature: &Pages| feature.banner.as_ref()?(&Words::new(feature.texts, visitor.language), visitor);
+        self.features.iter().filter_map(of).collect()
     }
 
     /// Every route of the pages and of the interface, with its right.

@@ -14,7 +14,7 @@ const FORGET_AFTER: Duration = Duration::from_secs(900);
 const KEYS_MAX: usize = 10_000;
 
 #[derive(Debug, Default)]
-pub(crate) struct Throttle {
+pub struct Throttle {
     tries: Mutex<HashMap<String, Tries>>,
 }
 
@@ -35,12 +35,12 @@ impl Tries {
 
 impl Throttle {
     /// How long `key` must still wait before an attempt is looked at.
-    pub(crate) fn wait(&self, key: &str) -> Duration {
+    pub fn wait(&self, key: &str) -> Duration {
         let Ok(tries) = self.tries.lock() else { return WAIT_MAX };
         tries.get(key).map_or(Duration::ZERO, |tries| tries.wait().saturating_sub(tries.last.elapsed()))
     }
 
-    pub(crate) fn wrong(&self, key: &str) {
+    pub fn wrong(&self, key: &str) {
         let Ok(mut tries) = self.tries.lock() else { return };
         let now = Instant::now();
         if tries.len() >= KEYS_MAX {
@@ -59,7 +59,7 @@ impl Throttle {
         entry.last = now;
     }
 
-    pub(crate) fn right(&self, key: &str) {
+    pub fn right(&self, key: &str) {
         if let Ok(mut tries) = self.tries.lock() {
             tries.remove(key);
         }

@@ -40,6 +40,7 @@ form-field = { $field }: { $why }.
 form-empty = it is empty
 form-not-whole = “{ $given }” is not a whole number
 form-not-amount = “{ $given }” is not an amount
+form-not-day = “{ $given }” is not a date
 form-not-percent = “{ $given }” is not a percentage
 form-not-choice = “{ $given }” is not one of the choices
 

@@ -40,6 +40,7 @@ form-field = { $field }: { $why }.
 form-empty = поле пустое
 form-not-whole = «{ $given }» — не целое число
 form-not-amount = «{ $given }» — не сумма
+form-not-day = «{ $given }» — не дата
 form-not-percent = «{ $given }» — не процент
 form-not-choice = «{ $given }» нет в списке
 
@@ -61,6 +62,9 @@ right-name = { $id ->
     [UseAccounts] оплата со счетов
     [OperateScales] работа с весами
     [CloseDays] закрытие операционных дней
+    [ManageLicence] управление лицензией
+    [FreeSeats] освобождение мест лицензии
+    [OperateExchange] управление обменом
     [OperateNode] обслуживание сервера
    *[other] { $right }
 }

@@ -40,6 +40,7 @@ form-field = { $field }: { $why }.
 form-empty = поле порожнє
 form-not-whole = «{ $given }» — не ціле число
 form-not-amount = «{ $given }» — не сума
+form-not-day = «{ $given }» — не дата
 form-not-percent = «{ $given }» — не відсоток
 form-not-choice = «{ $given }» немає у списку
 
@@ -61,6 +62,9 @@ right-name = { $id ->
     [UseAccounts] оплата з рахунків
     [OperateScales] робота з вагами
     [CloseDays] закриття операційних днів
+    [ManageLicence] керування ліцензією
+    [FreeSeats] звільнення місць ліцензії
+    [OperateExchange] керування обміном
     [OperateNode] обслуговування сервера
    *[other] { $right }
 }
