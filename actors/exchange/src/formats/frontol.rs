@@ -1,0 +1,164 @@
+//! Frontol 6 text files. OpenStore stands where a Frontol till would: it takes load files and writes sales reports.
+
+mod clients;
+mod flags;
+mod goods;
+mod lines;
+mod load;
+mod sales;
+mod transactions;
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, Write};
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::ensure;
+use domain::tender::TenderKind;
+use domain::vat::VatRate;
+use encoding_rs::{Encoding, WINDOWS_1251};
+use messages::v1::document::Document;
+use messages::v1::exchange::Oddity;
+use serde::Deserialize;
+
+use crate::batch::Batch;
+use crate::format::{Format, Incoming, Kind, Options, Sink};
+use lines::Lines;
+
+pub const KIND: Kind = Kind { name: "frontol", make, routes: Vec::new };
+
+/// The first line of a load file.
+const LOAD_FILE: &str = "##@@&&";
+/// The mark of a file that its reader has not processed yet, and of one that it has.
+const NEW: &str = "#";
+const PROCESSED: &str = "@";
+
+/// VAT in per cent by a fiscal printer's tax number, from 1. Tax groups are usually numbered alike.
+const USUAL_RATES: [&str; 12] = ["0", "10", "20", "none", "10", "20", "5", "7", "5", "7", "22", "22"];
+/// The tax group of any other rate is this plus the rate in hundredths of a per cent.
+const OTHER_RATES_FROM: u32 = 10_000;
+
+/// The options, as `deploy/exchange/frontol.md` describes them.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Frontol {
+    dialect: Dialect,
+    encoding: Option<String>,
+    decimal_comma: bool,
+    load_flag: Option<String>,
+    request_flag: Option<String>,
+    report_file: Option<String>,
+    import_reports: bool,
+    tax_groups: BTreeMap<u32, VatRate>,
+    payments: BTreeMap<TenderKind, u32>,
+    /// By store code.
+    enterprises: BTreeMap<String, u32>,
+    goods_enterprise: Option<u32>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Dialect {
+    #[default]
+    Frontol6,
+    /// The older layout that lsFusion reads.
+    LsFusion,
+}
+
+fn make(options: Options) -> anyhow::Result<Arc<dyn Format>> {
+    let mut frontol: Frontol = serde_json::from_value(options.into())?;
+    if let Some(label) = &frontol.encoding {
+        let usable = Encoding::for_label(label.as_bytes()).is_some_and(|encoding| encoding.is_ascii_compatible());
+        ensure!(usable, "encoding: expected a name such as windows-1251 or utf-8, found \"{label}\"");
+    }
+    for name in [&frontol.load_flag, &frontol.request_flag, &frontol.report_file].into_iter().flatten() {
+        ensure!(Path::new(name).file_name() == Some(name.as_ref()), "\"{name}\" must be a file name without a folder");
+    }
+    if frontol.dialect == Dialect::LsFusion {
+        frontol.load_flag.get_or_insert_with(|| flags::LOAD_FLAG.to_owned());
+        frontol.report_file.get_or_insert_with(|| "sales.txt".to_owned());
+    }
+    Ok(Arc::new(frontol))
+}
+
+impl Frontol {
+    fn encoding(&self) -> &'static Encoding {
+        self.encoding.as_ref().and_then(|label| Encoding::for_label(label.as_bytes())).unwrap_or(WINDOWS_1251)
+    }
+
+    fn rate_of(&self, tax_group: u32) -> Option<VatRate> {
+        self.tax_groups.get(&tax_group).copied().or_else(|| match tax_group.checked_sub(OTHER_RATES_FROM) {
+            Some(hundredths) => (hundredths <= 10_000).then_some(VatRate::Percent { hundredths }),
+            None => USUAL_RATES.get(tax_group.checked_sub(1)? as usize)?.parse().ok(),
+        })
+    }
+
+    fn tax_group(&self, rate: VatRate) -> u32 {
+        let mut known = self.tax_groups.keys().copied().chain((1..).take(USUAL_RATES.len()));
+        known.find(|group| self.rate_of(*group) == Some(rate)).unwrap_or(match rate {
+            VatRate::None => 0,
+            VatRate::Percent { hundredths } => OTHER_RATES_FROM + hundredths,
+        })
+    }
+
+    /// The partner's code of a tender, and Frontol's fixed code of its operation.
+    fn payment(&self, tender: TenderKind) -> (u32, u32) {
+        let (code, operation) = match tender {
+            TenderKind::Cash => (1, 0),
+            TenderKind::Card => (2, 1),
+            TenderKind::Qr => (3, 1),
+            TenderKind::Gift => (4, 6),
+            TenderKind::Prepaid => (5, 3),
+            TenderKind::Credit => (6, 7),
+            TenderKind::Points => (7, 7),
+            TenderKind::Exchange => (8, 7),
+        };
+        // lsFusion takes every code but 2 for cash.
+        let code = if self.dialect == Dialect::LsFusion { code.min(2) } else { code };
+        (self.payments.get(&tender).copied().unwrap_or(code), operation)
+    }
+}
+
+impl Format for Frontol {
+    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+        let mut lines = Lines::from_start(&input, self.encoding())?;
+        match lines.heading()?.as_str() {
+            LOAD_FILE => load::read(self, &input, sink),
+            NEW | PROCESSED => sales::read(self, lines, sink),
+            _ => Err(Oddity::new(1, "not a Frontol file: the first line must be ##@@&&, # or @").into()),
+        }
+    }
+
+    fn stream(&self, _: &Document) -> Option<&'static str> {
+        Some("sales")
+    }
+
+    fn streams(&self) -> &'static [&'static str] {
+        &["sales"]
+    }
+
+    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+        transactions::write(self, batch, out)
+    }
+
+    fn file_name(&self, batch: &Batch) -> String {
+        self.report_file.clone().unwrap_or_else(|| format!("sales-{}.txt", batch.label()))
+    }
+
+    fn content_type(&self) -> &'static str {
+        "text/plain"
+    }
+
+    fn incoming(&self, file: &Path) -> anyhow::Result<Incoming> {
+        flags::incoming(self, file)
+    }
+
+    fn acknowledge(&self, file: &Path) -> io::Result<()> {
+        flags::acknowledge(self, file)
+    }
+
+    fn is_collected(&self, file: &Path) -> bool {
+        flags::is_collected(file)
+    }
+}

@@ -1,0 +1,94 @@
+//! Joins the clients, the cards and their links, which a load file lists apart.
+
+use std::collections::BTreeMap;
+
+use messages::v1::exchange::{CustomerChange, Record};
+
+use super::lines::{Line, Parsed, date};
+use crate::format::Sink;
+
+/// Frontol's own limit.
+const CARD_BYTES_MAX: usize = 50;
+
+#[derive(Default)]
+pub(super) struct Clients {
+    /// By code.
+    clients: BTreeMap<u64, Client>,
+    /// The link's line and the client's code, by card type and card code.
+    links: BTreeMap<(u64, u64), (u64, u64)>,
+}
+
+struct Client {
+    line: u64,
+    customer: Box<CustomerChange>,
+    /// Each with its line.
+    inactive_cards: Vec<(u64, String)>,
+}
+
+impl Clients {
+    pub(super) fn add_client(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<()> {
+        let is_group = line.field(5) == "1";
+        if is_group {
+            return Ok(());
+        }
+        let birthday = date(line.field(9));
+        if birthday.is_none() && !line.field(9).is_empty() {
+            sink.oddity(line.number, format!("{}; birthday skipped", line.invalid(9, "birthday")));
+        }
+        let customer =
+            Box::new(CustomerChange { name: line.text(3), phone: line.text(16), birthday, ..Default::default() });
+        self.clients
+            .insert(line.number(1, "client")?, Client { line: line.number, customer, inactive_cards: Vec::new() });
+        Ok(())
+    }
+
+    pub(super) fn add_link(&mut self, line: &Line) -> Parsed<()> {
+        let card = (line.number(2, "card type")?, line.number(3, "card code")?);
+        self.links.insert(card, (line.number, line.number(1, "client")?));
+        Ok(())
+    }
+
+    /// A card with an owner waits for [`Clients::finish`].
+    pub(super) fn card(&mut self, line: &Line) -> Parsed<Option<Record>> {
+        let number = line.text(3).filter(|card| card.len() <= CARD_BYTES_MAX).ok_or_else(|| line.invalid(3, "card"))?;
+        let blocked = line.optional::<u8>(6, "state")?.map(|state| state == 0);
+        let key = (line.optional(2, "card type")?.unwrap_or(0), line.number(1, "card code")?);
+        let Some(client) = self.links.get(&key).and_then(|(_, client)| self.clients.get_mut(client)) else {
+            return Ok(Some(Clients::lone_card(number, blocked)));
+        };
+        self.links.remove(&key);
+        if blocked == Some(true) {
+            client.inactive_cards.push((line.number, number));
+        } else {
+            client.customer.cards.push(number);
+            client.customer.blocked = blocked;
+        }
+        Ok(None)
+    }
+
+    pub(super) fn lone_card(number: String, blocked: Option<bool>) -> Record {
+        Record::Customer(Box::new(CustomerChange { cards: vec![number], blocked, ..Default::default() }))
+    }
+
+    pub(super) fn finish(self, sink: &mut dyn Sink) -> anyhow::Result<()> {
+        for (line, _) in self.links.into_values() {
+            sink.oddity(line, "the card and its client must both be in the file; link skipped".to_owned());
+        }
+        for Client { line, mut customer, mut inactive_cards } in self.clients.into_values() {
+            // A block applies to a whole account.
+            if customer.cards.is_empty() && !inactive_cards.is_empty() {
+                customer.cards.extend(inactive_cards.drain(..).map(|(_, card)| card));
+                customer.blocked = Some(true);
+            }
+            for (line, _) in inactive_cards {
+                sink.oddity(line, "one card of an active client cannot be blocked alone; line skipped".to_owned());
+            }
+            if customer.cards.is_empty() && customer.phone.is_none() {
+                sink.oddity(line, "the client has neither a card nor a phone; line skipped".to_owned());
+            } else {
+                sink.record(line, Record::Customer(customer))?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,168 @@
+//! The goods of a load file, with their groups, taxes, barcodes and prices.
+
+use std::collections::{HashMap, HashSet};
+
+use domain::quantity::Unit;
+use domain::vat::VatRate;
+use messages::v1::exchange::{ItemChange, Record};
+use rust_decimal::Decimal;
+
+use super::Frontol;
+use super::lines::{Line, Parsed};
+use crate::format::Sink;
+
+/// Product types without a marking code on each piece: plain goods, spirits, lottery tickets, draught beer.
+const UNMARKED_TYPES: [u32; 4] = [0, 1, 6, 18];
+/// Product types of alcohol, tobacco and nicotine.
+const ADULT_TYPES: [u32; 8] = [1, 4, 12, 16, 17, 18, 31, 101];
+const ADULT_YEARS: u8 = 18;
+/// Past this many different remarks, further ones may be repeated.
+const REMARKS_MAX: usize = 10_000;
+
+pub(super) struct Goods<'a> {
+    options: &'a Frontol,
+    rates: HashMap<u32, VatRate>,
+    /// The code of each tax group's rate; `None` if it has several.
+    tax_groups: HashMap<u32, Option<u32>>,
+    first_enterprise: Option<u32>,
+    remarks: HashSet<String>,
+}
+
+impl<'a> Goods<'a> {
+    pub(super) fn new(options: &'a Frontol) -> Goods<'a> {
+        let (rates, tax_groups, remarks) = Default::default();
+        Goods { options, rates, tax_groups, first_enterprise: None, remarks }
+    }
+
+    pub(super) fn add_rate(&mut self, line: &Line) -> Parsed<()> {
+        if line.field(4) == "1" {
+            return Err("a tax of a fixed amount is not supported".to_owned());
+        }
+        // Exempt goods have a rate of 0 too: only the name or the printer's tax number tells them apart.
+        let is_exempt = line.field(6) == "4" || sheets::cell::vat(line.field(2)) == Ok(VatRate::None);
+        let rate = if is_exempt { VatRate::None } else { line.number(5, "rate")? };
+        self.rates.insert(line.number(1, "code")?, rate);
+        Ok(())
+    }
+
+    pub(super) fn add_tax_group(&mut self, line: &Line) -> Parsed<()> {
+        let rate = line.number(3, "tax rate")?;
+        let known = self.tax_groups.entry(line.number(2, "tax group")?).or_insert(Some(rate));
+        *known = known.filter(|known| *known == rate);
+        Ok(())
+    }
+
+    pub(super) fn item(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
+        if line.field(17) == "0" || !self.is_wanted(line, 43, sink)? {
+            return Ok(None);
+        }
+        let code = line.required(1, "item")?;
+        let flags: Vec<&str> = line.field(8).split(',').map(str::trim).collect();
+        let flag = |number: usize| flags.get(number - 1).filter(|flag| !flag.is_empty()).map(|flag| *flag == "1");
+        if flag(2) == Some(false) {
+            sink.oddity(line.number, "the flags forbid selling the item; removed from the catalogue".to_owned());
+            return Ok(Some(Record::RemoveItem { code }));
+        }
+        let product_type: Option<u32> = line.optional(55, "product type")?;
+        let mut item = ItemChange {
+            name: line.text(3).or_else(|| line.text(4)),
+            price: line.optional(5, "price")?,
+            plu: line.optional(25, "PLU")?,
+            vat: line.optional(23, "tax group")?.and_then(|group| self.vat(group, line, sink)),
+            marked: product_type.map(|kind| !UNMARKED_TYPES.contains(&kind) && line.field(52) != "1"),
+            min_age: product_type.filter(|kind| ADULT_TYPES.contains(kind)).map(|_| ADULT_YEARS),
+            discountable: flag(11),
+            open_price: flag(12),
+            group_id: line.text(16).filter(|parent| parent != "0"),
+            ingredients: line.text(50),
+            ..ItemChange::of(code)
+        };
+        item.unit = match line.optional::<u32>(66, "unit")? {
+            None | Some(0) => flag(1).map(|fractional| if fractional { Unit::Kilogram } else { Unit::Piece }),
+            Some(2) => Some(Unit::Kilogram),
+            Some(other) => {
+                self.remark(
+                    line,
+                    sink,
+                    format!("unit {other} is neither piece nor kilogram; its items sell in whole units"),
+                );
+                Some(Unit::Piece)
+            }
+        };
+        match barcodes(line, 2, 14) {
+            Ok(barcodes) => item.add_barcodes = barcodes,
+            Err(reason) => sink.oddity(line.number, format!("{reason}; barcodes skipped")),
+        }
+        Ok(Some(item.into()))
+    }
+
+    /// Keeps the item of an unreadable line on sale when the file replaces the catalogue.
+    pub(super) fn unchanged(line: &Line) -> Option<Record> {
+        Some(
+            ItemChange { add_barcodes: barcodes(line, 2, 14).unwrap_or_default(), ..ItemChange::of(line.text(1)?) }
+                .into(),
+        )
+    }
+
+    pub(super) fn barcode(line: &Line) -> Parsed<Record> {
+        Ok(ItemChange { add_barcodes: barcodes(line, 1, 4)?, ..ItemChange::of(line.required(2, "item")?) }.into())
+    }
+
+    pub(super) fn price(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
+        if !line.field(3).is_empty() {
+            return Err("a price for one size or colour is not supported".to_owned());
+        }
+        if !line.field(5).is_empty() && line.moment(5)? > sink.now() {
+            return Err(format!("the price starts on {}: send it when it is due", line.moment(5)?));
+        }
+        let item = ItemChange { price: Some(line.number(4, "price")?), ..ItemChange::of(line.required(1, "item")?) };
+        Ok(self.is_wanted(line, 2, sink)?.then(|| item.into()))
+    }
+
+    /// Whether the line's enterprise is one whose goods are taken.
+    fn is_wanted(&mut self, line: &Line, field: usize, sink: &mut dyn Sink) -> Parsed<bool> {
+        let Some(enterprise) = line.optional(field, "enterprise")?.filter(|code| *code != 0) else { return Ok(true) };
+        if let Some(wanted) = self.options.goods_enterprise {
+            return Ok(enterprise == wanted);
+        }
+        if *self.first_enterprise.get_or_insert(enterprise) != enterprise {
+            let remark = "the file has several enterprises, and an item's last price wins; goods_enterprise picks one";
+            self.remark(line, sink, remark.to_owned());
+        }
+        Ok(true)
+    }
+
+    fn vat(&mut self, group: u32, line: &Line, sink: &mut dyn Sink) -> Option<VatRate> {
+        let configured = self.options.rate_of(group);
+        let in_file = self.tax_groups.get(&group).map(|rate| rate.and_then(|code| self.rates.get(&code).copied()));
+        let (rate, remark) = match (in_file, configured) {
+            (Some(Some(rate)), _) if Some(rate) == configured => return configured,
+            (Some(Some(rate)), _) => (Some(rate), format!("has VAT {rate} only for this file")),
+            _ if group == 0 || self.options.tax_groups.contains_key(&group) => return configured,
+            (None, Some(rate)) => (Some(rate), format!("is not defined in the file; read as the usual VAT {rate}")),
+            _ => (None, "has no single known rate; its items keep their VAT".to_owned()),
+        };
+        self.remark(line, sink, format!("tax group {group} {remark} (set it in the option tax_groups)"));
+        rate
+    }
+
+    /// Report at its first line what may hold for every item of the file.
+    fn remark(&mut self, line: &Line, sink: &mut dyn Sink, remark: String) {
+        if !self.remarks.contains(&remark) {
+            self.remarks.extend((self.remarks.len() < REMARKS_MAX).then(|| remark.clone()));
+            sink.oddity(line.number, remark);
+        }
+    }
+}
+
+/// A pack's barcode is refused: the till would sell the whole pack at the price of one piece.
+fn barcodes(line: &Line, field: usize, factor_field: usize) -> Parsed<Vec<String>> {
+    match line.optional::<Decimal>(factor_field, "barcode factor")? {
+        Some(factor) if !factor.is_zero() && factor != Decimal::ONE => {
+            Err(format!("a barcode for {factor} units is not supported"))
+        }
+        _ => {
+            Ok(line.field(field).split(',').map(str::trim).filter(|code| !code.is_empty()).map(str::to_owned).collect())
+        }
+    }
+}

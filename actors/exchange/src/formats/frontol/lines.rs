@@ -1,0 +1,130 @@
+//! Lines of fields separated by `;`. Fields count from 1, as in Frontol's manual.
+
+use std::fs::File;
+use std::io::{BufRead, Read, Seek};
+use std::str::FromStr;
+
+use chrono::{Datelike, NaiveDate, NaiveDateTime, NaiveTime};
+use encoding_rs::Encoding;
+use messages::v1::exchange::Oddity;
+use rust_decimal::Decimal;
+use sheets::excerpt;
+
+const LINE_BYTES_MAX: u64 = 64 << 10;
+/// With larger numbers the sums of a receipt could overflow.
+const NUMBER_MAX: i64 = 10_000_000_000;
+
+/// The error is the reason why a line is skipped.
+pub(super) type Parsed<T> = Result<T, String>;
+
+pub(super) struct Lines<'a> {
+    input: Box<dyn BufRead + 'a>,
+    /// Of lines that are not valid UTF-8.
+    encoding: &'static Encoding,
+    number: u64,
+    previous_width: usize,
+}
+
+pub(super) struct Line {
+    pub(super) number: u64,
+    text: String,
+    /// Where each field ends in `text`.
+    ends: Vec<usize>,
+}
+
+impl<'a> Lines<'a> {
+    pub(super) fn from_start(mut file: &'a File, encoding: &'static Encoding) -> anyhow::Result<Lines<'a>> {
+        file.rewind()?;
+        Ok(Lines { input: Box::new(sheets::text::stream(file)?), encoding, number: 0, previous_width: 0 })
+    }
+
+    /// A line of the file's header.
+    pub(super) fn heading(&mut self) -> anyhow::Result<String> {
+        let line = self.read()?.ok_or_else(|| Oddity::new(self.number, "the file ends inside its header"))?;
+        Ok(line.0)
+    }
+
+    /// The next line that is not empty.
+    pub(super) fn next(&mut self) -> anyhow::Result<Option<Line>> {
+        while let Some((text, has_break)) = self.read()? {
+            if text.is_empty() {
+                continue;
+            }
+            let ends: Vec<usize> = text.match_indices(';').map(|(at, _)| at).chain([text.len()]).collect();
+            // The format has no end mark, and a price of 129 that is cut to 12 is still a price.
+            let looks_whole = ends.len() >= self.previous_width && (text.ends_with(';') || ends.len() > 25);
+            if !has_break && !looks_whole {
+                let reason = "the file seems cut off; if it is whole, end its last line with a line break";
+                return Err(Oddity::new(self.number, reason).into());
+            }
+            self.previous_width = ends.len();
+            return Ok(Some(Line { number: self.number, text, ends }));
+        }
+        Ok(None)
+    }
+
+    /// A trimmed line, and whether a line break ends it.
+    fn read(&mut self) -> anyhow::Result<Option<(String, bool)>> {
+        let mut bytes = Vec::new();
+        self.number += 1;
+        let length = self.input.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes)?;
+        if length as u64 == LINE_BYTES_MAX {
+            return Err(Oddity::new(self.number, format!("the line is longer than {} KB", LINE_BYTES_MAX >> 10)).into());
+        }
+        let text =
+            String::from_utf8(bytes).unwrap_or_else(|other| self.encoding.decode(other.as_bytes()).0.into_owned());
+        let trimmed = text.trim_matches(|letter: char| letter.is_whitespace() || letter == '\x1a');
+        Ok((length > 0).then(|| (trimmed.to_owned(), text.ends_with(['\n', '\r']))))
+    }
+}
+
+impl Line {
+    /// Empty past the end of the line.
+    pub(super) fn field(&self, field: usize) -> &str {
+        let start = || field.checked_sub(2).map_or(0, |before| self.ends[before] + 1);
+        self.ends.get(field - 1).map_or("", |&end| self.text[start()..end].trim())
+    }
+
+    pub(super) fn text(&self, field: usize) -> Option<String> {
+        Some(self.field(field).replace('¤', ";")).filter(|text| !text.is_empty())
+    }
+
+    pub(super) fn required(&self, field: usize, name: &str) -> Parsed<String> {
+        self.text(field).ok_or_else(|| self.invalid(field, name))
+    }
+
+    /// With a decimal comma or point.
+    pub(super) fn number<T: FromStr>(&self, field: usize, name: &str) -> Parsed<T> {
+        let decimal = Decimal::from_str_exact(&self.field(field).replace(',', ".")).ok();
+        let bounded =
+            decimal.filter(|decimal| decimal.abs() < Decimal::from(NUMBER_MAX) && !self.field(field).contains('_'));
+        bounded
+            .and_then(|decimal| decimal.normalize().to_string().parse().ok())
+            .ok_or_else(|| self.invalid(field, name))
+    }
+
+    pub(super) fn optional<T: FromStr>(&self, field: usize, name: &str) -> Parsed<Option<T>> {
+        (!self.field(field).is_empty()).then(|| self.number(field, name)).transpose()
+    }
+
+    /// The date in `field`, and the time in the next one.
+    pub(super) fn moment(&self, field: usize) -> Parsed<NaiveDateTime> {
+        let day = date(self.field(field)).ok_or_else(|| self.invalid(field, "date"))?;
+        let time: NaiveTime = self.field(field + 1).parse().map_err(|_| self.invalid(field + 1, "time"))?;
+        Ok(day.and_time(time))
+    }
+
+    pub(super) fn invalid(&self, field: usize, name: &str) -> String {
+        match self.field(field) {
+            "" => format!("field {field} ({name}) is empty"),
+            text => format!("field {field} ({name}) is invalid: \"{}\"", excerpt(text)),
+        }
+    }
+}
+
+/// `31.01.2026` or `31.01.26`; a time after it is ignored.
+pub(super) fn date(text: &str) -> Option<NaiveDate> {
+    let text = text.split_whitespace().next()?;
+    let day = ["%d.%m.%y", "%d.%m.%Y"].into_iter().find_map(|form| NaiveDate::parse_from_str(text, form).ok());
+    day.filter(|day| (1900..=9999).contains(&day.year()))
+}

@@ -1,0 +1,287 @@
+//! Reads the receipts in the sales report of a Frontol till. A receipt goes in whole or not at all.
+
+use std::collections::BTreeMap;
+
+use chrono::Local;
+use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId};
+use domain::limits::{LINES_MAX, TENDERS_MAX};
+use domain::money::Money;
+use domain::quantity::{Quantity, Unit};
+use domain::receipt::ReceiptKind;
+use domain::tender::TenderKind;
+use domain::vat::VatRate;
+use messages::v1::exchange::{FIRST_FOREIGN_TILL, ForeignReceipt, Record};
+use messages::v1::receipt::{Fiscal, Receipt, ReceiptLine, Tender, VatSum};
+use sheets::excerpt;
+use uuid::Uuid;
+
+use super::Frontol;
+use super::lines::{Line, Lines, Parsed};
+use super::transactions::{CANCELLED, CLOSED, FISCALISED, ITEM, OPENED, PAYMENT, TAX, VOID};
+use crate::format::Sink;
+
+// Transaction types that OpenStore never writes.
+const FREE_PRICE_ITEM: u32 = 1;
+const FREE_PRICE_VOID: u32 = 2;
+const FREE_PRICE_TAX: u32 = 4;
+const ROUNDING: u32 = 38;
+const EXACT_PAYMENT: u32 = 41;
+
+/// Receipts that may be open at once: parked ones, and those of other tills.
+const OPEN_MAX: usize = 100;
+
+/// A receipt whose closing transaction has not come yet.
+#[derive(Default)]
+struct Draft {
+    /// Enterprise, workplace and document number.
+    key: [String; 3],
+    first_line: u64,
+    lines: Vec<ReceiptLine>,
+    /// Indices of the lines that wait for their tax.
+    untaxed: Vec<usize>,
+    /// Signed as in the file.
+    payments: Vec<Tender>,
+    rounding: Money,
+    fiscal: Option<Fiscal>,
+    is_skipped: bool,
+}
+
+pub(super) fn read(options: &Frontol, mut lines: Lines<'_>, sink: &mut dyn Sink) -> anyhow::Result<()> {
+    let (database, _report_number) = (lines.heading()?, lines.heading()?);
+    let (mut open, mut last_other) = (Vec::<Draft>::new(), None);
+    while let Some(line) = lines.next()? {
+        let Ok(kind) = line.number(4, "type") else {
+            sink.oddity(line.number, format!("{}; line skipped", line.invalid(4, "transaction type")));
+            continue;
+        };
+        let key = [27, 5, 6].map(|field| excerpt(line.field(field)));
+        if !matches!(line.field(13), "0" | "1") {
+            if last_other.as_ref() != Some(&key) {
+                sink.oddity(line.number, format!("document {} is neither a sale nor a return; skipped", key[2]));
+            }
+            last_other = Some(key);
+            continue;
+        }
+        let index = match open.iter().position(|draft| draft.key == key) {
+            Some(index) => index,
+            None if matches!(kind, OPENED | ITEM | FREE_PRICE_ITEM | CLOSED) => {
+                if open.len() == OPEN_MAX {
+                    open.remove(0).abandon(sink);
+                }
+                open.push(Draft { key, first_line: line.number, ..Draft::default() });
+                open.len() - 1
+            }
+            // Counters and other notes may follow the closing.
+            None => continue,
+        };
+        let (draft, is_last) = (&mut open[index], matches!(kind, CLOSED | CANCELLED));
+        let receipt = match (draft.is_skipped, is_last) {
+            (true, _) => Ok(None),
+            (false, true) => draft.close(options, &database, &line, kind == CANCELLED).map(Some),
+            (false, false) => draft.add(options, kind, &line).map(|()| None),
+        };
+        match receipt {
+            Ok(None) => {}
+            Ok(Some(receipt)) => {
+                if kind == CLOSED && !draft.untaxed.is_empty() {
+                    sink.oddity(draft.first_line, "items without a tax transaction are booked without VAT".to_owned());
+                }
+                sink.record(draft.first_line, Record::Receipt(Box::new(receipt)))?;
+            }
+            Err(reason) => {
+                sink.oddity(line.number, format!("{reason}; receipt {} skipped", draft.key[2]));
+                draft.is_skipped = true;
+            }
+        }
+        if is_last {
+            open.remove(index);
+        }
+    }
+    open.into_iter().for_each(|draft| draft.abandon(sink));
+    Ok(())
+}
+
+impl Draft {
+    fn abandon(self, sink: &mut dyn Sink) {
+        let (number, sum) = (&self.key[2], self.sum(|line| line.amount));
+        let reason = format!("receipt {number}, with items for {sum}, has no closing transaction (55 or 56); skipped");
+        sink.oddity(self.first_line, reason);
+    }
+
+    fn sum(&self, part: fn(&ReceiptLine) -> Money) -> Money {
+        self.lines.iter().filter(|line| !line.voided).map(part).sum()
+    }
+
+    /// Discounts and the other transactions only explain what the items' final sums already hold.
+    fn add(&mut self, options: &Frontol, kind: u32, line: &Line) -> Parsed<()> {
+        match kind {
+            ITEM | FREE_PRICE_ITEM => {
+                self.untaxed.push(self.lines.len());
+                self.lines.push(item(line, self.lines.last().map_or(1, |last| last.line + 1))?);
+            }
+            VOID | FREE_PRICE_VOID => self.void(&item(line, 0)?)?,
+            TAX | FREE_PRICE_TAX => {
+                let code = item_code(line);
+                if let Some(place) = self.untaxed.iter().position(|index| self.lines[*index].code == code) {
+                    let (taxed, group) = (&mut self.lines[self.untaxed.remove(place)], line.number(10, "tax group")?);
+                    taxed.vat = line.number::<Money>(12, "tax")?.abs();
+                    let rate = options.rate_of(group).or(taxed.vat.is_zero().then_some(VatRate::None));
+                    taxed.vat_rate =
+                        rate.ok_or_else(|| format!("tax group {group} is not in the option tax_groups"))?;
+                }
+            }
+            PAYMENT | EXACT_PAYMENT => self.payments.push(Tender::new(tender(options, line)?, line.number(12, "sum")?)),
+            ROUNDING => self.rounding = line.number(12, "rounding")?,
+            FISCALISED => {
+                let [device, sign] = [22, 25].map(|field| excerpt(line.field(field)));
+                self.fiscal = line.optional(24, "fiscal document")?.map(|number| Fiscal { device, number, sign });
+            }
+            _ => {}
+        }
+        if self.lines.len() > LINES_MAX || self.payments.len() > TENDERS_MAX + 1 {
+            return Err(format!("more than {LINES_MAX} items or {TENDERS_MAX} payments"));
+        }
+        Ok(())
+    }
+
+    fn void(&mut self, void: &ReceiptLine) -> Parsed<()> {
+        let is_same = |line: &ReceiptLine| !line.voided && line.code == void.code && line.unit_price == void.unit_price;
+        if let Some(index) = self.lines.iter().rposition(|line| is_same(line) && line.quantity == void.quantity) {
+            self.lines[index].voided = true;
+            self.untaxed.retain(|untaxed| *untaxed != index);
+            return Ok(());
+        }
+        let larger =
+            |line: &&mut ReceiptLine| is_same(line) && line.quantity > void.quantity && line.amount >= void.amount;
+        let line = self.lines.iter_mut().rfind(larger).ok_or("the void matches no item")?;
+        line.quantity = line.quantity - void.quantity;
+        line.amount -= void.amount;
+        line.discount -= void.discount;
+        line.vat = line.vat_rate.contained_in(line.amount);
+        Ok(())
+    }
+
+    /// Make the lines add up to `total`. Only the document's rounding may be missing from them; it is returned.
+    fn reconcile(&mut self, total: Money) -> Parsed<Money> {
+        let sum = self.sum(|line| line.amount);
+        if sum != total && (total - sum).abs() != self.rounding.abs() {
+            return Err(format!("the items add up to {sum}, but the total is {total}"));
+        }
+        let sold: Vec<_> = self.lines.iter_mut().filter(|line| !line.voided).collect();
+        let parts = domain::allocation::spread(total - sum, &sold.iter().map(|line| line.amount).collect::<Vec<_>>());
+        for (line, part) in sold.into_iter().zip(parts) {
+            line.amount += part;
+            line.discount -= part;
+        }
+        Ok(total - sum)
+    }
+
+    fn close(&mut self, options: &Frontol, database: &str, line: &Line, cancelled: bool) -> Parsed<ForeignReceipt> {
+        let total = if cancelled { self.sum(|line| line.amount) } else { line.number::<Money>(12, "total")?.abs() };
+        let rounding = self.reconcile(total)?;
+        let paid: Money = self.payments.iter().map(|payment| payment.amount).sum();
+        if !cancelled && paid.abs() != total {
+            return Err(format!("the payments add up to {}, but the total is {total}", paid.abs()));
+        }
+        let (tenders, change) = self.tenders(paid.is_negative());
+        let mut vat = BTreeMap::<VatRate, Money>::new();
+        for line in self.lines.iter().filter(|line| !line.voided) {
+            *vat.entry(line.vat_rate).or_default() += line.vat;
+        }
+        let enterprise = line.text(27).unwrap_or_else(|| database.to_owned());
+        let store = options.enterprises.iter().find(|(_, code)| code.to_string() == enterprise);
+        let (at, [_, workplace, number]) = (line.moment(2)?, &self.key);
+        let name = format!("frontol/{database}/{enterprise}/{workplace}/{number}/{at}");
+        // A real Frontol may put here an order's id, which receipts can share; ours are never of these versions.
+        let own_uid = Uuid::parse_str(line.field(33)).ok().filter(|uid| !matches!(uid.get_version_num(), 1 | 4));
+        let receipt = Receipt {
+            uid: ReceiptId(own_uid.unwrap_or_else(|| Uuid::new_v5(&Uuid::NAMESPACE_URL, name.as_bytes()))),
+            store: StoreId::new(store.map_or(&enterprise, |(store, _)| store))
+                .map_err(|_| line.invalid(27, "enterprise"))?,
+            till: FIRST_FOREIGN_TILL,
+            sequence: line.number(6, "document")?,
+            shift: line.number(14, "shift")?,
+            business_day: at.date(),
+            kind: if line.field(13) == "1" { ReceiptKind::Return } else { ReceiptKind::Sale },
+            at: at.and_local_timezone(Local).earliest().map_or(at.and_utc().fixed_offset(), |at| at.fixed_offset()),
+            operator: OperatorNumber(excerpt(line.field(7))),
+            discount: self.sum(|line| line.discount),
+            lines: std::mem::take(&mut self.lines),
+            rounding,
+            total,
+            vat: vat.into_iter().map(|(rate, amount)| VatSum { rate, amount }).collect(),
+            tenders,
+            change,
+            fiscal: self.fiscal.take(),
+            of: None,
+            of_fiscal: None,
+            customer: line.field(8).split('|').find(|card| !card.is_empty()).map(excerpt),
+            discounts: Vec::new(),
+            reductions: Vec::new(),
+            approvals: Vec::new(),
+            recalled: None,
+            accounts: Vec::new(),
+            points: None,
+        };
+        Ok(ForeignReceipt { workstation: workplace.clone(), cancelled, receipt })
+    }
+
+    /// The tenders and the change. Against the direction of the receipt, cash is change and the rest is a reversal.
+    fn tenders(&self, is_negated: bool) -> (Vec<Tender>, Money) {
+        let (mut sums, mut change) = (BTreeMap::<TenderKind, Money>::new(), Money::ZERO);
+        for payment in &self.payments {
+            let amount = if is_negated { -payment.amount } else { payment.amount };
+            if amount.is_negative() && payment.tender == TenderKind::Cash {
+                change -= amount;
+            } else {
+                *sums.entry(payment.tender).or_default() += amount;
+            }
+        }
+        (sums.into_iter().filter(|(_, sum)| !sum.is_zero()).map(|(kind, sum)| Tender::new(kind, sum)).collect(), change)
+    }
+}
+
+fn item_code(line: &Line) -> ItemCode {
+    ItemCode(line.text(8).map_or_else(|| "FREE-PRICE".to_owned(), |code| excerpt(&code)))
+}
+
+fn item(line: &Line, number: u32) -> Parsed<ReceiptLine> {
+    let quantity: Quantity = line.number(11, "quantity")?;
+    let regular = line.number::<Money>(12, "sum")?.abs();
+    let amount = line.optional(16, "final sum")?.map_or(regular, Money::abs);
+    Ok(ReceiptLine {
+        line: number,
+        code: item_code(line),
+        // Reports carry no names.
+        name: item_code(line).0,
+        quantity: quantity.max(-quantity),
+        unit_price: line.number(10, "price")?,
+        discount: regular - amount,
+        amount,
+        vat_rate: VatRate::None,
+        vat: Money::ZERO,
+        voided: false,
+        of_line: None,
+        mark: None,
+        deposit_of: None,
+        group: None,
+        unit: if quantity.is_whole() { Unit::Piece } else { Unit::Kilogram },
+        points: Money::ZERO,
+        off: Vec::new(),
+        load: false,
+    })
+}
+
+fn tender(options: &Frontol, line: &Line) -> Parsed<TenderKind> {
+    let (code, operation) = (line.number(9, "payment code")?, line.number(10, "payment operation")?);
+    let matches =
+        |kind: &TenderKind| options.payments.get(kind) == Some(&code) || options.payment(*kind) == (code, operation);
+    match (TenderKind::ALL.iter().copied().find(matches), operation) {
+        (Some(kind), _) => Ok(kind),
+        (None, 0) => Ok(TenderKind::Cash),
+        (None, 1 | 9) => Ok(TenderKind::Card),
+        (None, 3) => Ok(TenderKind::Prepaid),
+        (None, 6 | 8) => Ok(TenderKind::Gift),
+        (None, _) => Err(format!("payment code {code} is not in the option payments")),
+    }
+}

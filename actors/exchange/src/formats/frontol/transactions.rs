@@ -1,0 +1,236 @@
+//! Writes a sales report: one transaction a line. All numbers derive from the document, so every export repeats them.
+
+use std::fmt::Display;
+use std::io::{self, Write};
+
+use chrono::{DateTime, FixedOffset};
+use domain::ids::{OperatorNumber, StoreId, TillId};
+use domain::money::{Money, Price};
+use domain::quantity::Quantity;
+use domain::receipt::ReceiptKind;
+use domain::rounding;
+use domain::tender::TenderKind;
+use messages::v1::document::Document;
+use messages::v1::receipt::{Receipt, ReceiptLine};
+
+use super::{Dialect, Frontol, NEW};
+use crate::batch::Batch;
+
+// Transaction types, in field 4.
+pub(super) const ITEM: u32 = 11;
+pub(super) const VOID: u32 = 12;
+pub(super) const TAX: u32 = 14;
+const DISCOUNT: u32 = 15;
+pub(super) const PAYMENT: u32 = 40;
+pub(super) const OPENED: u32 = 42;
+pub(super) const FISCALISED: u32 = 45;
+const PRINT_GROUP_CLOSED: u32 = 49;
+const CASH_IN: u32 = 50;
+const CASH_OUT: u32 = 51;
+pub(super) const CLOSED: u32 = 55;
+pub(super) const CANCELLED: u32 = 56;
+const SHIFT_CLOSED: u32 = 61;
+const SHIFT_OPENED: u32 = 62;
+const Z_REPORT: u32 = 63;
+
+const FIELDS: usize = 44;
+/// Transaction numbers reserved for a document: the longest receipt takes about 6,000.
+const NUMBERS_PER_DOCUMENT: u128 = 10_000;
+/// Shifts and cash movements have no receipt numbers, so theirs lie above any receipt's.
+const SHIFT_DOCUMENTS_FROM: u64 = 1_000_000_000;
+const DOCUMENTS_PER_SHIFT: u64 = 1_000;
+
+/// Field 13.
+#[derive(Clone, Copy, PartialEq)]
+enum Operation {
+    Sale = 0,
+    Return = 1,
+    CashIn = 4,
+    CashOut = 5,
+    OpenShift = 8,
+    CloseShift = 10,
+}
+
+type Place<'a> = (&'a StoreId, TillId, u32, &'a OperatorNumber, DateTime<FixedOffset>);
+
+pub(super) fn write(options: &Frontol, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+    write!(out, "{NEW}\r\n1\r\n{}\r\n", batch.number)?;
+    let mut report = Report { options, out, shared: Vec::new(), number: 0, is_return: false };
+    let in_shift = |shift: u32, place: u64| SHIFT_DOCUMENTS_FROM + u64::from(shift) * DOCUMENTS_PER_SHIFT + place;
+    for numbered in batch.numbered() {
+        match numbered? {
+            (_, Document::ReceiptClosed(receipt)) => report.receipt(&receipt, CLOSED)?,
+            (_, Document::ReceiptCancelled(cancelled)) => report.receipt(&cancelled.receipt, CANCELLED)?,
+            (_, Document::ShiftOpened(open)) => {
+                let place = (&open.store, open.till, open.shift, &open.operator, open.at);
+                report.begin(place, in_shift(open.shift, 0), Operation::OpenShift);
+                report.line(SHIFT_OPENED, &[])?;
+            }
+            (number, Document::CashMoved(cash)) => {
+                let (operation, kind) = if cash.amount.is_negative() {
+                    (Operation::CashOut, CASH_OUT)
+                } else {
+                    (Operation::CashIn, CASH_IN)
+                };
+                let place = (&cash.store, cash.till, cash.shift, &cash.operator, cash.at);
+                report.begin(place, in_shift(cash.shift, number), operation);
+                let amount = report.decimal(cash.amount.abs());
+                [OPENED, kind, CLOSED].into_iter().try_for_each(|kind| report.line(kind, &[(12, &amount)]))?;
+            }
+            (_, Document::ShiftClosed(close)) => {
+                let totals = &close.totals;
+                let place = (&close.store, close.till, totals.shift, &close.operator, close.at);
+                report.begin(place, in_shift(totals.shift, DOCUMENTS_PER_SHIFT - 1), Operation::CloseShift);
+                let [revenue, cash, sales] =
+                    [totals.sales - totals.returns, totals.cash_expected, totals.sales].map(|sum| report.decimal(sum));
+                report.line(Z_REPORT, &[(10, &revenue), (11, &cash), (12, &sales)])?;
+                report.line(SHIFT_CLOSED, &[(10, &revenue), (12, &sales)])?;
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+struct Report<'a> {
+    options: &'a Frontol,
+    out: &'a mut dyn Write,
+    /// The fields that all transactions of the current document have.
+    shared: Vec<(usize, String)>,
+    /// Of the last transaction.
+    number: u128,
+    is_return: bool,
+}
+
+impl Report<'_> {
+    fn begin(&mut self, (store, till, shift, operator, at): Place<'_>, mut document: u64, operation: Operation) {
+        self.is_return = operation == Operation::Return;
+        self.number = u128::from(document) * NUMBERS_PER_DOCUMENT;
+        if self.is_lsfusion() {
+            // It reads 32-bit numbers, matches payments to lines by the document number alone, and keys cash
+            // movements by their transaction numbers.
+            document = u64::from(till.0) % 200 * 10_000_000 + document % 10_000_000;
+            self.number = if self.is_return || operation == Operation::Sale { 0 } else { document.into() };
+        }
+        let enterprise = self.options.enterprises.get(store.as_str());
+        self.shared = vec![
+            (2, at.format("%d.%m.%Y").to_string()),
+            (3, at.format("%H:%M:%S").to_string()),
+            (5, till.to_string()),
+            (6, document.to_string()),
+            (7, operator.to_string()),
+            (13, (operation as u8).to_string()),
+            (14, shift.to_string()),
+            (17, "0".to_owned()),
+            (23, (operation as u8 + 1).to_string()),
+            (26, format!("{till}/{shift}/{document}")),
+            (27, enterprise.map_or_else(|| store.to_string(), u32::to_string)),
+        ];
+    }
+
+    fn receipt(&mut self, receipt: &Receipt, end: u32) -> io::Result<()> {
+        let operation = if receipt.kind == ReceiptKind::Return { Operation::Return } else { Operation::Sale };
+        self.begin(
+            (&receipt.store, receipt.till, receipt.shift, &receipt.operator, receipt.at),
+            receipt.sequence,
+            operation,
+        );
+        let sold = receipt.lines.iter().filter(|line| !line.voided);
+        let quantity = self.signed(sold.map(|line| line.quantity).sum::<Quantity>());
+        let [total, regular] = [receipt.total, receipt.total + receipt.discount].map(|sum| self.signed(sum));
+        let (card, uid) = (receipt.customer.as_deref().unwrap_or_default(), receipt.uid.to_string());
+        let summary = [(8, card), (11, &quantity), (12, &total), (16, &total), (20, &regular), (33, &uid)];
+        self.line(OPENED, &summary)?;
+        receipt.lines.iter().try_for_each(|line| self.item(line))?;
+        if end == CLOSED {
+            let change = (!receipt.change.is_zero()).then(|| (TenderKind::Cash, -receipt.change));
+            for (tender, amount) in receipt.tenders.iter().map(|tender| (tender.tender, tender.amount)).chain(change) {
+                let ((code, operation), amount) = (self.options.payment(tender), self.signed(amount));
+                let tenth = if self.is_lsfusion() { amount.clone() } else { operation.to_string() };
+                self.line(PAYMENT, &[(9, &code.to_string()), (10, &tenth), (11, &amount), (12, &amount)])?;
+            }
+            if let Some(fiscal) = &receipt.fiscal {
+                let number = fiscal.number.to_string();
+                self.line(FISCALISED, &[(12, &total), (22, &fiscal.device), (24, &number), (25, &fiscal.sign)])?;
+            }
+            self.line(PRINT_GROUP_CLOSED, &[(12, &total)])?;
+        }
+        self.line(end, &summary)
+    }
+
+    fn item(&mut self, line: &ReceiptLine) -> io::Result<()> {
+        if line.voided {
+            let amount = line.amount + line.discount;
+            let line = ReceiptLine { amount, discount: Money::ZERO, ..line.clone() };
+            self.registration(ITEM, &line)?;
+            return self.registration(VOID, &ReceiptLine { amount: -amount, quantity: -line.quantity, ..line });
+        }
+        self.registration(ITEM, line)?;
+        if !line.discount.is_zero() {
+            let (value, sum) = (self.decimal(line.discount), self.signed(line.discount));
+            self.line(DISCOUNT, &[(10, "0"), (11, &value), (12, &sum)])?;
+        }
+        let group = self.options.tax_group(line.vat_rate).to_string();
+        let [vat, paid, regular] = [line.vat, line.amount, line.amount + line.discount].map(|sum| self.signed(sum));
+        self.line(TAX, &[(8, &line.code.0), (10, &group), (11, &group), (12, &vat), (16, &paid), (20, &regular)])
+    }
+
+    fn registration(&mut self, kind: u32, line: &ReceiptLine) -> io::Result<()> {
+        let [paid, regular] = [line.amount, line.amount + line.discount].map(|sum| self.signed(sum));
+        let (sum, final_price) = if self.is_lsfusion() {
+            // It books field 12 as what was paid, and field 12 less field 15 as the discount.
+            (&paid, Price::from(line.amount.abs() - line.discount))
+        } else {
+            let each = line.amount.to_decimal().checked_div(line.quantity.to_decimal());
+            let each = each.filter(|_| rounding::line_amount(line.unit_price, line.quantity) != line.amount);
+            (&regular, each.map_or(line.unit_price, |each| rounding::to_money(each).into()))
+        };
+        let fields = [
+            (8, line.code.0.as_str()),
+            (10, &self.decimal(line.unit_price)),
+            (11, &self.signed(line.quantity)),
+            (12, sum),
+            (15, &self.decimal(final_price)),
+            (16, &paid),
+            (20, &regular),
+            (33, line.mark.as_deref().unwrap_or_default()),
+        ];
+        self.line(kind, &fields)
+    }
+
+    fn line(&mut self, kind: u32, own: &[(usize, &str)]) -> io::Result<()> {
+        self.number += 1;
+        let (number, kind) = (self.number.to_string(), kind.to_string());
+        let mut fields = [""; FIELDS];
+        let shared = self.shared.iter().map(|(field, text)| (*field, text.as_str()));
+        for (field, text) in shared.chain([(1, number.as_str()), (4, &kind)]).chain(own.iter().copied()) {
+            fields[field - 1] = text;
+        }
+        let (mut bytes, encoding) = (Vec::with_capacity(256), self.options.encoding());
+        for text in fields {
+            if text.bytes().all(|byte| byte.is_ascii_graphic() && byte != b';') {
+                bytes.extend(text.as_bytes());
+            } else {
+                let text = text.replace(';', "¤").replace(char::is_control, " ");
+                // A letter that the encoding lacks comes out as "&#233;".
+                bytes.extend(encoding.encode(&text).0.iter().filter(|byte| **byte != b';'));
+            }
+            bytes.push(b';');
+        }
+        bytes.extend(b"\r\n");
+        self.out.write_all(&bytes)
+    }
+
+    /// Quantities and sums of a return are negative.
+    fn signed<T: Display + std::ops::Neg<Output = T>>(&self, value: T) -> String {
+        self.decimal(if self.is_return { -value } else { value })
+    }
+
+    fn decimal(&self, value: impl Display) -> String {
+        if self.options.decimal_comma { value.to_string().replace('.', ",") } else { value.to_string() }
+    }
+
+    fn is_lsfusion(&self) -> bool {
+        self.options.dialect == Dialect::LsFusion
+    }
+}

@@ -1,0 +1,197 @@
+//! CSV and JSON with the partner's own names for the fields.
+
+pub(crate) mod fields;
+mod json;
+pub(crate) mod tables;
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::Write;
+use std::sync::Arc;
+
+use anyhow::{Context, anyhow, ensure};
+use encoding_rs::{Encoding, UTF_8};
+use messages::v1::document::Document;
+use messages::v1::exchange::{Oddity, Record};
+use serde::Deserialize;
+use sheets::{Row, Sheet};
+
+use crate::batch::Batch;
+use crate::format::{Format, Kind, Options, Sink};
+use fields::{Cells, Records, explain};
+use tables::{Table, Type};
+
+pub const CSV: Kind = Kind { name: "csv", make: |options| Ok(Arc::new(Csv(Mapping::new(options)?))), routes: Vec::new };
+pub const JSON: Kind =
+    Kind { name: "json", make: |options| Ok(Arc::new(json::Json(Mapping::new(options)?))), routes: Vec::new };
+
+/// The options, as `deploy/exchange/csv-json.md` describes them.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Mapping {
+    records: Records,
+    replace: bool,
+    /// The partner's names by ours.
+    import: BTreeMap<String, String>,
+    /// For each table its columns in order, as `ours` or `theirs=ours`.
+    export: BTreeMap<Table, Vec<String>>,
+    path: Option<String>,
+    rows: Option<Table>,
+    separator: Option<char>,
+    decimal_comma: bool,
+    encoding: Option<String>,
+}
+
+/// A column of an export.
+struct Column<'a> {
+    name: &'a str,
+    /// Its place in the table's rows.
+    index: usize,
+    kind: Type,
+}
+
+impl Mapping {
+    fn new(options: Options) -> anyhow::Result<Mapping> {
+        let mapping: Mapping = serde_json::from_value(options.into())?;
+        let fields = mapping.records.fields();
+        for field in mapping.import.keys() {
+            ensure!(
+                fields.contains(&field.as_str()),
+                "import: unknown field \"{field}\", expected one of {}",
+                fields.join(", ")
+            );
+        }
+        mapping.export.keys().try_for_each(|table| mapping.columns(*table).map(drop))?;
+        ensure!(!mapping.replace || mapping.records == Records::Items, "replace: only items can be replaced");
+        ensure!(
+            !matches!(mapping.rows, Some(Table::Cash | Table::Shifts)),
+            "rows: expected lines, receipts or payments"
+        );
+        ensure!(mapping.separator.is_none_or(|sign| ",;|\t".contains(sign)), "separator: expected , ; | or a tab");
+        mapping.encoding()?;
+        Ok(mapping)
+    }
+
+    fn encoding(&self) -> anyhow::Result<&'static Encoding> {
+        let Some(label) = &self.encoding else { return Ok(UTF_8) };
+        let encoding = Encoding::for_label(label.as_bytes()).filter(|encoding| encoding.is_ascii_compatible());
+        encoding.with_context(|| format!("encoding: expected a name such as windows-1251 or utf-8, found \"{label}\""))
+    }
+
+    /// The partner's name for an incoming field.
+    fn source<'a>(&'a self, field: &'a str) -> &'a str {
+        self.import.get(field).map_or(field, String::as_str)
+    }
+
+    fn columns(&self, table: Table) -> anyhow::Result<Vec<Column<'_>>> {
+        let (all, types): (Vec<&str>, Vec<Type>) = table.columns().into_iter().unzip();
+        let chosen = self.export.get(&table).map_or(all.clone(), |chosen| chosen.iter().map(String::as_str).collect());
+        let mut columns: Vec<Column<'_>> = Vec::new();
+        for entry in chosen {
+            let (name, field) =
+                entry.rsplit_once('=').map_or((entry, entry), |(name, field)| (name.trim(), field.trim()));
+            let index = all.iter().position(|known| *known == field).with_context(|| {
+                format!("export.{}: unknown field \"{field}\", expected one of {}", table.name(), all.join(", "))
+            })?;
+            ensure!(
+                columns.iter().all(|other| other.name != name),
+                "export.{}: \"{name}\" is named twice",
+                table.name()
+            );
+            columns.push(Column { name, index, kind: types[index] });
+        }
+        Ok(columns)
+    }
+
+    /// The table of a document, unless it has none or an empty list of columns turns it off.
+    fn table_of(&self, document: &Document) -> Option<Table> {
+        Table::of(document).filter(|table| self.export.get(table).is_none_or(|columns| !columns.is_empty()))
+    }
+}
+
+struct Csv(Mapping);
+
+impl Format for Csv {
+    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+        let (Csv(mapping), refusal) = (self, |mistake| anyhow!(explain(&mistake)));
+        let fields = mapping.records.fields();
+        let names: Vec<&str> = fields.iter().map(|field| mapping.source(field)).collect();
+        let options = sheets::Options { encoding: mapping.encoding.clone(), sheet: None };
+        let mut sheet = Sheet::read(input, &options, &|cell| sheets::is_named(cell, &names)).map_err(refusal)?;
+        let (mut columns, header) = (BTreeMap::new(), sheet.header_row());
+        for (field, name) in fields.iter().zip(&names) {
+            let column = sheets::find_column(sheet.header(), &[name]).map_err(refusal)?;
+            ensure!(
+                column.is_some() || *field != "code",
+                Oddity::new(header, format!("the column \"{name}\" is missing"))
+            );
+            if column.is_none() && mapping.import.contains_key(*field) {
+                sink.oddity(header, format!("the column \"{name}\" is missing; {field} stays unchanged"));
+            }
+            columns.extend(column.map(|column| (*field, column)));
+        }
+        for (index, name) in sheet.header().iter().enumerate() {
+            if !name.is_empty() && !columns.values().any(|column| *column == index) {
+                sink.oddity(header, format!("the column \"{name}\" is not mapped; skipped"));
+            }
+        }
+        if mapping.replace {
+            sink.record(header, Record::ReplaceItems)?;
+        }
+        let (mut row, mut short_last_row) = (Row::default(), None);
+        while sheet.next_row(&mut row).map_err(refusal)? {
+            let cell = |field: &str| Ok(columns.get(field).map_or("", |column| row.cell(*column)).to_owned());
+            let cells = Cells { cell: &cell, decimals: Some(sheet.decimals()), dates: sheet.date_order() };
+            short_last_row = None;
+            match row.check_width() {
+                _ if row.is_total() => sink.oddity(row.number(), "a row of totals; skipped".to_owned()),
+                Ok(()) => mapping.records.read(&cells, row.number(), sink)?,
+                Err(mistake) => {
+                    short_last_row = (row.cells().count() < sheet.header().len()).then(|| row.number());
+                    mapping.records.skip(&cells, row.number(), &explain(&mistake), sink)?;
+                }
+            }
+        }
+        short_last_row
+            .map_or(Ok(()), |line| Err(Oddity::new(line, "the last row is incomplete: the file seems cut off").into()))
+    }
+
+    fn stream(&self, document: &Document) -> Option<&'static str> {
+        self.0.table_of(document).map(Table::name)
+    }
+
+    fn streams(&self) -> &'static [&'static str] {
+        &["receipts", "cash", "shifts"]
+    }
+
+    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+        let Csv(mapping) = self;
+        let own = [Table::Cash, Table::Shifts].into_iter().find(|table| table.name() == batch.stream);
+        let table = own.or(mapping.rows).unwrap_or(Table::Lines);
+        let (columns, encoding) = (mapping.columns(table)?, mapping.encoding()?);
+        if mapping.encoding.is_none() {
+            out.write_all(sheets::write::UTF8_MARK)?;
+        }
+        let separator = u8::try_from(mapping.separator.unwrap_or(','))?;
+        let mut csv = csv::WriterBuilder::new().delimiter(separator).terminator(csv::Terminator::CRLF).from_writer(out);
+        csv.write_record(columns.iter().map(|column| encoding.encode(column.name).0))?;
+        for numbered in batch.numbered() {
+            for row in table.rows(&numbered?) {
+                csv.write_record(columns.iter().map(|column| match (column.kind, &row[column.index]) {
+                    (Type::Text, cell) => encoding.encode(&sheets::write::guard(cell)).0.into_owned(),
+                    (Type::Decimal, cell) if mapping.decimal_comma => cell.replace('.', ",").into_bytes(),
+                    (_, cell) => cell.clone().into_bytes(),
+                }))?;
+            }
+        }
+        Ok(csv.flush()?)
+    }
+
+    fn file_name(&self, batch: &Batch) -> String {
+        format!("{}-{}.csv", batch.stream, batch.label())
+    }
+
+    fn content_type(&self) -> &'static str {
+        "text/csv"
+    }
+}

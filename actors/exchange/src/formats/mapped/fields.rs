@@ -1,0 +1,145 @@
+//! Items and customers from named cells, whether of a CSV row, a JSON object or a transit table.
+
+use std::borrow::Cow;
+
+use domain::mistake;
+use domain::money::{Money, Price};
+use domain::validation::Mistake;
+use messages::v1::exchange::{CustomerChange, ItemChange, Record};
+use serde::{Deserialize, Serialize};
+use sheets::Decimals;
+use sheets::cell::{self, DateOrder};
+use web::texts::{Language, Words};
+
+use crate::format::Sink;
+
+/// What the rows of a file are.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Records {
+    #[default]
+    Items,
+    Customers,
+}
+
+/// One row. An empty cell leaves its field unchanged.
+pub(crate) struct Cells<'a> {
+    /// The text of a field, or why it has none.
+    pub(crate) cell: &'a dyn Fn(&str) -> Result<String, String>,
+    /// The decimal mark of a sheet; `None` if a program wrote the numbers, so that `1.299` is not 1299.
+    pub(crate) decimals: Option<Decimals>,
+    pub(crate) dates: DateOrder,
+}
+
+pub(super) fn explain(mistake: &Mistake) -> String {
+    web::forms::explain(&Words::of_kit(Language::En), mistake).trim_end_matches('.').to_owned()
+}
+
+impl Records {
+    pub(crate) fn name(self) -> &'static str {
+        domain::word::word_of(&self)
+    }
+
+    pub(crate) fn fields(self) -> Vec<&'static str> {
+        let names = match self {
+            Records::Items => {
+                "code name price vat unit group barcodes plu marked min_age discountable open_price tare \
+                 shelf_life_days ingredients deleted"
+            }
+            Records::Customers => "cards phone name birthday blocked points gift_balance valid_until",
+        };
+        names.split(' ').collect()
+    }
+
+    pub(crate) fn read(self, cells: &Cells<'_>, line: u64, sink: &mut dyn Sink) -> anyhow::Result<()> {
+        match if self == Records::Items { cells.item() } else { cells.customer() } {
+            Ok(record) => sink.record(line, record),
+            Err(reason) => self.skip(cells, line, &reason, sink),
+        }
+    }
+
+    /// The item of a skipped row stays as it is, also when the file replaces the catalogue.
+    pub(super) fn skip(self, cells: &Cells<'_>, line: u64, reason: &str, sink: &mut dyn Sink) -> anyhow::Result<()> {
+        sink.oddity(line, format!("{reason}; row skipped"));
+        let code = cells.code("code").ok().flatten().filter(|_| self == Records::Items);
+        code.map_or(Ok(()), |code| sink.record(line, ItemChange::of(code).into()))
+    }
+}
+
+impl Cells<'_> {
+    fn get<T>(&self, field: &str, parse: impl Fn(&str) -> Result<T, Mistake>) -> Result<Option<T>, String> {
+        let value = (self.cell)(field).and_then(|text| match text.trim() {
+            "" => Ok(None),
+            text => parse(text).map(Some).map_err(|mistake| explain(&mistake)),
+        });
+        value.map_err(|reason| format!("{field}: {reason}"))
+    }
+
+    fn text(&self, field: &str) -> Result<Option<String>, String> {
+        self.get(field, |text| cell::text(text).map(Cow::into_owned))
+    }
+
+    fn code(&self, field: &str) -> Result<Option<String>, String> {
+        self.get(field, |text| cell::code(text).map(Cow::into_owned))
+    }
+
+    fn whole<T: TryFrom<u32> + Into<u32>>(&self, field: &str, max: T) -> Result<Option<T>, String> {
+        let max = max.into();
+        Ok(self.get(field, |text| cell::whole(text, max))?.and_then(|number| number.try_into().ok()))
+    }
+
+    fn price(&self, text: &str) -> Result<Price, Mistake> {
+        match self.decimals {
+            None => cell::price(text, Decimals::Point),
+            Some(Decimals::Unknown) => cell::money(text, Decimals::Unknown).map(Price::from),
+            Some(mark) => cell::money(text, mark).map(Price::from).or_else(|_| cell::price(text, mark)),
+        }
+    }
+
+    fn money(&self, field: &str) -> Result<Option<Money>, String> {
+        self.get(field, |text| self.price(text)?.exact().ok_or_else(|| mistake!("", "bad-amount", given = text)))
+    }
+
+    fn item(&self) -> Result<Record, String> {
+        let code = self.code("code")?.ok_or("the code is missing")?;
+        if self.get("deleted", cell::flag)? == Some(true) {
+            return Ok(Record::RemoveItem { code });
+        }
+        let item = ItemChange {
+            name: self.text("name")?,
+            price: self.get("price", |text| self.price(text))?,
+            vat: self.get("vat", cell::vat)?,
+            unit: self.get("unit", cell::unit)?,
+            group: self.text("group")?,
+            barcodes: self.get("barcodes", cell::barcodes)?,
+            plu: self.whole("plu", u32::MAX)?,
+            marked: self.get("marked", cell::flag)?,
+            min_age: self.whole("min_age", u8::MAX)?,
+            discountable: self.get("discountable", cell::flag)?,
+            open_price: self.get("open_price", cell::flag)?,
+            tare: self.get("tare", |text| cell::weight(text, self.decimals.unwrap_or(Decimals::Point)))?,
+            shelf_life_days: self.whole("shelf_life_days", u16::MAX)?,
+            ingredients: self.text("ingredients")?,
+            ..ItemChange::of(code)
+        };
+        Ok(item.into())
+    }
+
+    fn customer(&self) -> Result<Record, String> {
+        let date = |field| self.get(field, |text| cell::date(text, self.dates));
+        let customer = CustomerChange {
+            cards: self.get("cards", cell::barcodes)?.unwrap_or_default(),
+            phone: self.code("phone")?,
+            name: self.text("name")?,
+            birthday: date("birthday")?,
+            blocked: self.get("blocked", cell::flag)?,
+            points: self.money("points")?,
+            gift_balance: self.money("gift_balance")?,
+            valid_until: date("valid_until")?,
+        };
+        if customer.cards.is_empty() && customer.phone.is_none() {
+            return Err("a card or a phone is required".to_owned());
+        }
+        Ok(Record::Customer(Box::new(customer)))
+    }
+}

@@ -1,0 +1,199 @@
+//! JSON: a list of objects comes in, read one object at a time; receipts, cash movements and shifts go out.
+
+use std::cell::Cell;
+use std::fmt;
+use std::fs::File;
+use std::io::{self, Read, Write};
+
+use anyhow::ensure;
+use messages::v1::document::Document;
+use messages::v1::exchange::{Oddity, Record};
+use serde::de::{self, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde_json::Value;
+use sheets::cell::DateOrder;
+
+use super::fields::Cells;
+use super::tables::{HEAD, Table, Type};
+use super::{Column, Mapping};
+use crate::batch::Batch;
+use crate::format::{Format, Sink};
+
+const OBJECT_BYTES_MAX: usize = 1 << 20;
+/// Of a value beside the list, which is passed over.
+const SKIPPED_BYTES_MAX: usize = 64 << 20;
+/// A JSON number that is not an integer keeps this many digits before its point exactly, with three after it.
+const EXACT_DIGITS_MAX: usize = 12;
+
+pub(super) struct Json(pub(super) Mapping);
+
+impl Format for Json {
+    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+        let Json(mapping) = self;
+        if mapping.replace {
+            sink.record(1, Record::ReplaceItems)?;
+        }
+        let path = mapping.path.as_deref().unwrap_or(mapping.records.name());
+        let position = Position { line: 1.into(), bytes_left: OBJECT_BYTES_MAX.into() };
+        let mut parser = serde_json::Deserializer::from_reader(Metered(sheets::text::stream(input)?, &position));
+        let mut sink_error = None;
+        let mut take = |line, object: Value| {
+            let cell = |field: &str| find(&object, mapping.source(field));
+            let cells = Cells { cell: &cell, decimals: None, dates: DateOrder::Unknown };
+            sink_error = mapping.records.read(&cells, line, sink).err();
+            sink_error.is_none()
+        };
+        let found = List { path, position: &position, take: &mut take }.deserialize(&mut parser);
+        sink_error.map_or(Ok(()), Err)?;
+        let found = found.and_then(|found| parser.end().map(|()| found));
+        let found = found.map_err(|error| Oddity::new(position.line.get(), sheets::excerpt(&error.to_string())))?;
+        ensure!(found, Oddity::new(1, format!("the file has no list at \"{path}\": set the option path")));
+        Ok(())
+    }
+
+    fn stream(&self, document: &Document) -> Option<&'static str> {
+        self.0.table_of(document).map(|_| "sales")
+    }
+
+    fn streams(&self) -> &'static [&'static str] {
+        &["sales"]
+    }
+
+    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+        let Json(mapping) = self;
+        let mut parts = Vec::new();
+        for part in [Table::Lines, Table::Payments] {
+            let mut columns = mapping.columns(part)?;
+            columns.retain(|column| column.index >= HEAD.len() || mapping.export.contains_key(&part));
+            parts.extend((!columns.is_empty()).then_some((part, columns)));
+        }
+        write!(out, "{{\"batch\":\"{}\"", batch.id)?;
+        for table in [Table::Receipts, Table::Cash, Table::Shifts] {
+            write!(out, ",\n\"{}\":[", table.name())?;
+            let (columns, mut separator) = (mapping.columns(table)?, "");
+            for document in batch.numbered() {
+                let document = document?;
+                let Some(row) = table.rows(&document).pop() else { continue };
+                write!(out, "{}\n{{{}", std::mem::replace(&mut separator, ","), members(&columns, &row))?;
+                for (part, columns) in parts.iter().filter(|_| table == Table::Receipts) {
+                    let objects = part.rows(&document).into_iter().map(|row| format!("{{{}}}", members(columns, &row)));
+                    write!(out, ",\"{}\":[{}]", part.name(), objects.collect::<Vec<_>>().join(","))?;
+                }
+                out.write_all(b"}")?;
+            }
+            out.write_all(b"]")?;
+        }
+        Ok(out.write_all(b"}\n")?)
+    }
+
+    fn file_name(&self, batch: &Batch) -> String {
+        format!("sales-{}.json", batch.label())
+    }
+
+    fn content_type(&self) -> &'static str {
+        "application/json"
+    }
+}
+
+/// Decimals are strings, so that no reader rounds them.
+fn members(columns: &[Column<'_>], row: &[String]) -> String {
+    let member = |column: &Column<'_>| match (Value::from(column.name), row[column.index].as_str()) {
+        (name, "") => format!("{name}:null"),
+        (name, cell) if column.kind == Type::Integer => format!("{name}:{cell}"),
+        (name, cell) => format!("{name}:{}", Value::from(cell)),
+    };
+    columns.iter().map(member).collect::<Vec<_>>().join(",")
+}
+
+/// The text at a path such as `prices.0.value`. The values of a whole list are joined by `|`.
+fn find(value: &Value, path: &str) -> Result<String, String> {
+    let (step, rest) = if value.get(path).is_some() { (path, "") } else { path.split_once('.').unwrap_or((path, "")) };
+    match (value, step.parse::<usize>()) {
+        (Value::Array(_), Ok(index)) => find(&value[index], rest),
+        (Value::Array(list), _) => {
+            Ok(list.iter().map(|value| find(value, path)).collect::<Result<Vec<_>, _>>()?.join("|"))
+        }
+        (Value::Null, _) => Ok(String::new()),
+        _ if !path.is_empty() => find(&value[step], rest),
+        (Value::Object(_), _) => Err("expected a text or a number, found an object".to_owned()),
+        (Value::String(text), _) => Ok(text.clone()),
+        (Value::Bool(flag), _) => Ok(flag.to_string()),
+        (Value::Number(number), _) => Some(number.to_string())
+            .filter(|text| !text.contains('e') && text.find('.').is_none_or(|digits| digits <= EXACT_DIGITS_MAX))
+            .ok_or_else(|| format!("the number {number} has lost digits: write it in quotes")),
+    }
+}
+
+struct Position {
+    line: Cell<u64>,
+    /// For the value that is being read.
+    bytes_left: Cell<usize>,
+}
+
+/// The parser takes one byte at a time, so the position is exact.
+struct Metered<'a, R>(R, &'a Position);
+
+impl<R: Read> Read for Metered<'_, R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let (count, Position { line, bytes_left }) = (self.0.read(buffer)?, self.1);
+        bytes_left.set(bytes_left.get().checked_sub(count).ok_or_else(|| io::Error::other("the value is too large"))?);
+        line.set(line.get() + buffer[..count].iter().filter(|byte| **byte == b'\n').count() as u64);
+        Ok(count)
+    }
+}
+
+/// Reads an element of the list, with the line on which it begins.
+impl<'de> DeserializeSeed<'de> for &Position {
+    type Value = (u64, Value);
+
+    fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<(u64, Value), D::Error> {
+        self.bytes_left.set(OBJECT_BYTES_MAX);
+        Ok((self.line.get(), de::Deserialize::deserialize(from)?))
+    }
+}
+
+/// Descends along `path` to the first list, and says whether there was one.
+struct List<'a> {
+    path: &'a str,
+    position: &'a Position,
+    /// Returns false to stop.
+    take: &'a mut dyn FnMut(u64, Value) -> bool,
+}
+
+impl<'de> DeserializeSeed<'de> for List<'_> {
+    type Value = bool;
+
+    fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<bool, D::Error> {
+        from.deserialize_any(self)
+    }
+}
+
+impl<'de> Visitor<'de> for List<'_> {
+    type Value = bool;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a list of objects")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<bool, A::Error> {
+        while let Some((line, object)) = list.next_element_seed(self.position)? {
+            if !(self.take)(line, object) {
+                return Err(de::Error::custom("stopped"));
+            }
+        }
+        Ok(true)
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut object: A) -> Result<bool, A::Error> {
+        let ((step, path), mut found) = (self.path.split_once('.').unwrap_or((self.path, "")), false);
+        while let Some(key) = object.next_key::<String>()? {
+            if key == step {
+                found |= object.next_value_seed(List { path, position: self.position, take: &mut *self.take })?;
+            } else {
+                self.position.bytes_left.set(SKIPPED_BYTES_MAX);
+                object.next_value::<IgnoredAny>()?;
+            }
+            self.position.bytes_left.set(OBJECT_BYTES_MAX);
+        }
+        Ok(found)
+    }
+}

@@ -1,0 +1,168 @@
+//! The transit database: SQLite or PostgreSQL tables that OpenStore shares with a back-office.
+//!
+//! The tables are OpenStore's own, described in `deploy/exchange/transit.md`. A connection lasts one round, so the
+//! partner may replace or lock the database in between.
+
+mod packages;
+mod schema;
+
+use std::fs::File;
+use std::io::Write;
+use std::sync::Arc;
+
+use anyhow::{Context, bail};
+use futures_util::future::LocalBoxFuture;
+use messages::v1::document::Document;
+use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbErr, Statement, TransactionTrait, Value};
+
+use crate::batch::Batch;
+use crate::format::{Format, Kind, Options, Sink};
+use crate::formats::mapped;
+use crate::formats::mapped::tables::{Table, Type};
+use crate::partner::Partner;
+
+pub const KIND: Kind = Kind { name: "transit", make, routes: Vec::new };
+
+/// Rows of one `INSERT`; SQLite takes longer to prepare a larger one than to run it.
+const ROWS_PER_INSERT: usize = 50;
+
+struct Transit {
+    /// Shows a batch as a file, for the journal and `exchange export`.
+    json: Arc<dyn Format>,
+}
+
+fn make(options: Options) -> anyhow::Result<Arc<dyn Format>> {
+    if let Some(key) = options.keys().next() {
+        bail!("unknown field `{key}`, there are no options");
+    }
+    Ok(Arc::new(Transit { json: (mapped::JSON.make)(options)? }))
+}
+
+impl Format for Transit {
+    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+        packages::read(input, sink)
+    }
+
+    fn stream(&self, document: &Document) -> Option<&'static str> {
+        self.json.stream(document)
+    }
+
+    fn streams(&self) -> &'static [&'static str] {
+        self.json.streams()
+    }
+
+    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+        self.json.write(batch, out)
+    }
+
+    fn file_name(&self, batch: &Batch) -> String {
+        self.json.file_name(batch)
+    }
+
+    fn content_type(&self) -> &'static str {
+        self.json.content_type()
+    }
+
+    fn deliver<'a>(
+        &'a self,
+        partner: &'a Partner,
+        url: &'a str,
+        batch: &'a Batch,
+    ) -> LocalBoxFuture<'a, anyhow::Result<String>> {
+        Box::pin(connected(partner, url, async move |database| deliver(partner, database, batch).await))
+    }
+
+    fn fetch<'a>(&'a self, partner: &'a Partner, url: &'a str) -> LocalBoxFuture<'a, anyhow::Result<()>> {
+        Box::pin(connected(partner, url, async move |database| packages::fetch(partner, database).await))
+    }
+
+    fn schemes(&self) -> &'static [&'static str] {
+        &["sqlite:", "postgres://", "postgresql://"]
+    }
+}
+
+/// Connect, create the tables if they are missing, work, and disconnect.
+async fn connected<T>(
+    partner: &Partner,
+    url: &str,
+    work: impl AsyncFnOnce(&DatabaseConnection) -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
+    let mut options = ConnectOptions::new(url);
+    // Without it the server would keep a session for each attempt that gave up on a lock.
+    let timeout_ms = partner.settings.timeout().as_millis().to_string();
+    options
+        .max_connections(1)
+        .sqlx_logging(false)
+        .map_sqlx_sqlite_opts(|sqlite| sqlite.create_if_missing(true))
+        .map_sqlx_postgres_opts(move |postgres| postgres.options([("statement_timeout", &timeout_ms)]));
+    let database = in_time(partner, sea_orm::Database::connect(options))
+        .await
+        // The driver may quote the address, with its password.
+        .map_err(|error| {
+            anyhow::anyhow!("cannot open the transit database: {}", error.to_string().replace(url, "…"))
+        })?;
+    in_time(partner, schema::create(&database)).await?;
+    let done = work(&database).await?;
+    in_time(partner, database.close()).await?;
+    Ok(done)
+}
+
+async fn in_time<T>(partner: &Partner, step: impl Future<Output = Result<T, DbErr>>) -> anyhow::Result<T> {
+    let timeout = partner.settings.timeout();
+    let answer = tokio::time::timeout(timeout, step).await.ok();
+    // As a text, because each cause of a `DbErr` repeats its message.
+    answer
+        .with_context(|| format!("no answer from the database in {} s", timeout.as_secs()))?
+        .map_err(anyhow::Error::msg)
+}
+
+fn statement(database: &impl ConnectionTrait, sql: &str, values: impl IntoIterator<Item = Value>) -> Statement {
+    Statement::from_sql_and_values(database.get_database_backend(), sql, values)
+}
+
+/// One transaction. The row in `out_batches` stops a repeat even if the partner has deleted what the batch brought.
+async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &Batch) -> anyhow::Result<String> {
+    let transaction = in_time(partner, database.begin()).await?;
+    let id = [vec![batch.id.to_string()]];
+    if in_time(partner, insert(&transaction, "out_batches", &[("id", Type::Text)], &id)).await? == 0 {
+        in_time(partner, transaction.rollback()).await?;
+        return Ok("already delivered".to_owned());
+    }
+    let mut counts = Vec::new();
+    for table in Table::ALL {
+        let (name, columns) = (format!("out_{}", table.name()), table.columns());
+        let (mut documents, mut rows, mut count) = (batch.numbered().peekable(), Vec::new(), 0);
+        while let Some(document) = documents.next() {
+            rows.extend(table.rows(&document?));
+            let ready = if documents.peek().is_some() { rows.len() - rows.len() % ROWS_PER_INSERT } else { rows.len() };
+            count += in_time(partner, insert(&transaction, &name, &columns, &rows[..ready])).await?;
+            rows.drain(..ready);
+        }
+        counts.push(format!("{} {count}", table.name()));
+    }
+    in_time(partner, transaction.commit()).await?;
+    Ok(format!("new rows: {}", counts.join(", ")))
+}
+
+/// Add the rows whose keys are not there yet, and count them. An empty cell is NULL.
+async fn insert(
+    database: &impl ConnectionTrait,
+    table: &str,
+    columns: &[(&str, Type)],
+    rows: &[Vec<String>],
+) -> Result<u64, DbErr> {
+    let mut count = 0;
+    for rows in rows.chunks(ROWS_PER_INSERT) {
+        let names: Vec<&str> = columns.iter().map(|(name, _)| *name).collect();
+        let types = columns.iter().map(|(_, kind)| schema::type_name(database.get_database_backend(), *kind)).cycle();
+        let cells: Vec<_> =
+            (1..=rows.len() * columns.len()).zip(types).map(|(at, kind)| format!("CAST(${at} AS {kind})")).collect();
+        let tuples: Vec<_> = cells.chunks(columns.len()).map(|row| format!("({})", row.join(", "))).collect();
+        let sql =
+            format!("INSERT INTO {table} ({}) VALUES {} ON CONFLICT DO NOTHING", names.join(", "), tuples.join(", "));
+        // PostgreSQL cannot store NUL.
+        let values = rows.iter().flatten().map(|cell| (!cell.is_empty()).then(|| cell.replace('\0', " ")).into());
+        count += database.execute_raw(statement(database, &sql, values)).await?.rows_affected();
+    }
+    Ok(count)
+}
