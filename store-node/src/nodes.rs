@@ -14,6 +14,8 @@ use chrono::Months;
 use devices::port::Connector;
 use domain::ids::{StoreId, TillId};
 use futures_util::FutureExt;
+use licence::fingerprint::Computer;
+use licence::till::Keeper;
 use link::admit::{Admit, KeysAndTokens};
 use link::apply::{Peer, PeerRole};
 use link::gate::Gate;
@@ -83,6 +85,8 @@ pub struct TillParts {
     /// How long receipts are kept; `None`: for ever.
     pub kept: Option<Months>,
     pub screen: Option<(ScreenOptions, watch::Sender<bool>)>,
+    /// The machine that takes a licensed seat. `None` in demonstrations and replays, which need none.
+    pub computer: Option<Computer>,
 }
 
 /// A running till.
@@ -101,6 +105,7 @@ pub struct TillNode {
     pub views: watch::Receiver<Arc<TillView>>,
     pub database: Database,
     pub catalogue: Catalogue,
+    pub licence: Option<Keeper>,
 }
 
 impl TillNode {
@@ -186,6 +191,8 @@ pub struct ServerParts {
     /// The tills of the store that its settings name.
     pub tills: Vec<String>,
     pub sections: Sections,
+    /// False in demonstrations and replays, which need no licence.
+    pub licensing: bool,
 }
 
 /// A running store server.

@@ -8,7 +8,9 @@ use std::time::Duration;
 
 use backoffice::answers::TradeAnswers;
 use backoffice::ledger::TradeLedger;
+use dataserver::owner::{Owner, StoreDatasets};
 use domain::ids::{StoreId, TillAddress, TillId};
+use licence::till::Keeper;
 use link::apply::{Peer, PeerRole};
 use link::bell::Bell;
 use link::datasets::DatasetSink;
@@ -25,6 +27,7 @@ use processing::keeper::Door;
 use processing::line::Talk;
 use program::feature::{Feature, Host, housekeeping};
 use runtime::node::Tree;
+use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use scales::shop::ShopNow;
 use till::catalogue::Catalogue;
@@ -59,7 +62,8 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
     tree.group("line", Strategy::OneForOne);
     let line = UplinkSettings::new(me, token).datasets(&DATASETS).reconnect(reconnect.0, reconnect.1);
     let line = line.credentials(credentials);
-    let note = nodes::till_folder(&data, &store, number).join(NOTE_FILE);
+    let folder = nodes::till_folder(&data, &store, number);
+    let note = folder.join(NOTE_FILE);
     let back = Arc::new(TillRestore);
     let (kept, bell, sink) = (database.clone(), outbox_bell.clone(), catalogue.sink());
     let (tell, compared) = watch::channel(false);
@@ -68,6 +72,10 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
         let uplink = Uplink::new(kept.clone(), dial.clone(), line.clone(), sink, bell.clone(), Bell::new());
         uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())
     }));
+    // It stops before the uplink, so that it can give its seat back.
+    let licence = parts.computer.map(|computer| Keeper::retail(&folder, computer, clock.clone(), uplink.reference()));
+    let keeper =
+        licence.clone().map(|keeper| tree.child(ChildSpec::of("line/licence", "lease_keeper", move || keeper.clone())));
 
     // A till that fails comes back with the same open receipt.
     tree.group("sales", Strategy::OneForOne);
@@ -84,6 +92,7 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
         compared: Some(compared.clone()),
         counter,
         participants: Vec::new(),
+        licence: keeper.map(|keeper| keeper.reference()),
     };
     let (trouble, troubles) = watch::channel(None);
     let till = tree.child(
@@ -95,7 +104,7 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
     tree.group("screen", Strategy::RestForOne);
     let (shown, seen) = watch::channel(Arc::new(Window::blank(store, number)));
     let (show, link) = (till.reference(), uplink.reference());
-    let window = Window { show, link, raw, shown, clock, line: None };
+    let window = Window { show, link, raw, shown, clock, licence: licence.clone(), line: None };
     tree.child(ChildSpec::of("screen/window", "window", move || window.clone()));
     // A broken display does not stop anybody.
     if let Some(display) = display {
@@ -125,6 +134,7 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
         views: seen,
         database,
         catalogue,
+        licence,
     }
 }
 
@@ -134,6 +144,8 @@ pub struct Ground {
     pub scales_database: Database,
     /// The store's part of the account book, and its line to the head office.
     pub accounts: Talk,
+    /// Takes requests for the head office.
+    pub above: ActorRef<Question>,
     pub shop: watch::Sender<Arc<ShopNow>>,
 }
 
@@ -164,7 +176,9 @@ pub async fn server(
     let note = folder.join(NOTE_FILE);
     // What the head office gives back is already known there: it is applied, but not passed on.
     let back = Arc::new(ApplyAgain { me: me.clone(), apply: Arc::new(TradeLedger::new(false)) });
-    let (kept, up, down, sink) = (database.clone(), committed.clone(), datasets_changed.clone(), datasets.clone());
+    let sink = Arc::new(StoreDatasets::open(&database, datasets.clone(), Owner::of(&parts.sections)).await?);
+    let own_datasets = sink.own_datasets();
+    let (kept, up, down) = (database.clone(), committed.clone(), datasets_changed.clone());
     let (tell, compared) = watch::channel(false);
     let uplink = tree.child(ChildSpec::of("hq/uplink", "uplink", move || {
         let uplink =
@@ -178,9 +192,10 @@ pub async fn server(
     let mut host =
         Host { tree, folder, database, clock, sections, committed, datasets, datasets_changed, apply, answer };
     let accounts = Talk { door: Door::default(), line: above };
-    let ground = Ground { parts, scales_database, accounts, shop: watch::Sender::default() };
+    let ground = Ground { parts, scales_database, accounts, above: uplink.reference(), shop: watch::Sender::default() };
     let (links, site) = host.grow(&format!("Store {store}"), features, &ground, |host| {
-        let build = host.downlinks(DownlinkSettings::new(me).datasets(&DATASETS), ground.parts.admit.clone());
+        let settings = DownlinkSettings { own_datasets, ..DownlinkSettings::new(me).datasets(&DATASETS) };
+        let build = host.downlinks(settings, ground.parts.admit.clone());
         host.tree.group("tills", Strategy::OneForOne);
         let links =
             host.tree.child(ChildSpec::of("tills/downlinks", "downlinks", move || build().waits_for(compared.clone())));

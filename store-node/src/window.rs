@@ -1,4 +1,4 @@
-//! What a till's screens show: the till's view, combined with the state of the line to the store.
+//! What a till's screens show: the till's view, combined with the state of the line to the store and of the licence.
 //!
 //! The till knows nothing about its link and the link nothing about screens; they meet here. A restart loses nothing:
 //! both are asked again.
@@ -12,6 +12,7 @@ use domain::ids::{StoreId, TillId};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use futures_util::future::LocalBoxFuture;
+use licence::till::Keeper;
 use link::uplink::{Status, UplinkStatus};
 use messages::v1::view::{Light, TillMode, TillView};
 use runtime::actor::{Actor, Handle, Scope};
@@ -54,6 +55,7 @@ pub struct Window {
     pub raw: RawViews,
     pub shown: watch::Sender<Arc<TillView>>,
     pub clock: Clock,
+    pub licence: Option<Keeper>,
     /// None until the line has reported its state.
     pub line: Option<UplinkStatus>,
 }
@@ -116,6 +118,8 @@ impl Window {
             exchange: None,
             approval: None,
             unsettled: None,
+            licence: None,
+            returns_only: false,
         }
     }
 
@@ -125,6 +129,7 @@ impl Window {
 
     fn lay_over(&self, view: &TillView) -> TillView {
         let mut view = view.clone();
+        view.licence = self.licence.as_ref().and_then(Keeper::notice).map(Box::new);
         if let Some(line) = &self.line {
             view.server = Light {
                 works: line.connected,

@@ -16,6 +16,8 @@ mod impatient;
 mod keyboard;
 #[path = "tui/layout.rs"]
 mod layout;
+#[path = "tui/licensing.rs"]
+mod licensing;
 #[path = "tui/lists.rs"]
 mod lists;
 #[path = "tui/live.rs"]

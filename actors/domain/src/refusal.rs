@@ -44,6 +44,10 @@ pub enum Refusal {
     DoesNotAddUp,
     #[error("this till has release {till}, its store {store}: bring the store up to date first")]
     StoreIsOlder { till: String, store: String },
+    #[error("this till is not licensed to sell ({0}): open the shift again to make returns only")]
+    NotLicensed(String),
+    #[error("this shift is for returns only: close it and open a new one to sell")]
+    ReturnsOnly,
     #[error("the disk of this till is {percent} % full: no receipt is begun; call support to free space")]
     DiskFull { percent: u64 },
     #[error("finish training first")]

@@ -1,4 +1,4 @@
-//! Operator commands for the nodes below this one. Each returns text that is ready to print.
+//! Operator commands for the nodes below this one. Most return text that is ready to print.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -34,6 +34,12 @@ pub async fn invite(database: &Database, folder: &Path, peer: &Peer) -> Result<(
         peer.role, peer.name
     );
     Ok((token, how))
+}
+
+/// The names of the nodes that are enrolled, or that have a token to enrol with.
+pub async fn expected(database: &Database) -> Result<Vec<String>, DbErr> {
+    let enrolled = NodeTable::new(database.clone()).peers().await?;
+    Ok(enrolled.into_iter().map(|peer| peer.name).chain(enrolment::invited(database).await?).collect())
 }
 
 /// Every key that was certified here.

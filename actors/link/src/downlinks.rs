@@ -58,6 +58,8 @@ pub struct DownlinkSettings {
     pub me: Peer,
     /// The datasets that may be asked for.
     pub datasets: &'static [&'static str],
+    /// Those whose versions this node assigns although it is not the head office.
+    pub own_datasets: &'static [&'static str],
     pub window: Window,
     /// A node that has not been compared since this one started is compared at a random moment within this time.
     pub compare_within: Duration,
@@ -72,6 +74,7 @@ impl DownlinkSettings {
         DownlinkSettings {
             me,
             datasets: &[],
+            own_datasets: &[],
             window: Window::default(),
             compare_within: COMPARE_WITHIN,
             patience: Patience::default(),

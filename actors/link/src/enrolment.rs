@@ -63,6 +63,13 @@ pub async fn invite(database: &Database, authority: [u8; 16], peer: &Peer) -> Re
     Ok(token)
 }
 
+/// The names of the nodes whose tokens can still be used.
+pub(crate) async fn invited(database: &Database) -> Result<Vec<String>, DbErr> {
+    let unused = enrolment::Entity::find().filter(Column::UsedBy.is_null());
+    let valid = unused.filter(Column::ExpiresMs.gt(Utc::now().timestamp_millis())).all(&database.reader).await?;
+    Ok(valid.into_iter().map(|row| row.name).collect())
+}
+
 /// The text that both the secret and the new key authenticate.
 pub fn text(token_id: &str, peer: &Peer, key: &PublicKey) -> Vec<u8> {
     [TEXT, token_id.as_bytes(), &named(&peer.name, peer.role), &key.0].concat()

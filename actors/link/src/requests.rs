@@ -39,6 +39,10 @@ pub const RENEW: u32 = 12;
 pub const PROGRAM: u32 = 13;
 /// A store reports which of its tills are connected; handled by the link itself, see [`crate::presence`].
 pub const TILL_PRESENCE: u32 = 14;
+/// A store asks the head office for its share of the licensed seats. Licensing defines both bodies.
+pub const LICENCE_CHECK_IN: u32 = 15;
+/// A till takes, renews or gives back its seat at its store. Licensing defines both bodies.
+pub const LICENCE_HEARTBEAT: u32 = 16;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));

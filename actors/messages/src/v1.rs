@@ -3,6 +3,8 @@
 pub mod accounts;
 pub mod catalogue;
 pub mod document;
+pub mod exchange;
+pub mod licence;
 pub mod receipt;
 pub mod requests;
 pub mod scales;

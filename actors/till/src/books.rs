@@ -113,6 +113,11 @@ impl Books {
         self.standing.receipt_from
     }
 
+    /// The latest time in the journal.
+    pub(crate) fn latest_ms(&self) -> Option<i64> {
+        self.standing.latest_ms
+    }
+
     pub(crate) fn commits(&self) -> u64 {
         self.commits
     }
@@ -159,6 +164,11 @@ impl Books {
         }
         self.clock_is_right()?;
         self.disk_has_room()
+    }
+
+    /// Refuses a sale in a shift that was opened for returns only.
+    pub(crate) fn shift_allows(&self, kind: ReceiptKind) -> Result<(), TillError> {
+        if self.desk().returns_only && kind == ReceiptKind::Sale { Err(refused(Refusal::ReturnsOnly)) } else { Ok(()) }
     }
 
     /// Refuses if the clock is behind the journal, so that no document gets a wrong time.
@@ -217,6 +227,7 @@ impl Books {
         operator: OperatorNumber,
         of: Option<ReceiptId>,
     ) -> Result<Opening, TillError> {
+        self.shift_allows(kind)?;
         let tax = self.section::<TaxRules>();
         Ok(Opening {
             uid: self.next_uid,

@@ -105,7 +105,7 @@ impl Till {
 
     async fn dispatch(&mut self, command: TillCommand) -> Result<TillReply, TillError> {
         use TillCommand as Do;
-        let Till { books, devices, dialogue, accounts, .. } = self;
+        let Till { books, devices, dialogue, accounts, licensing, .. } = self;
         match command {
             Do::SignOn { operator, pin } => books.sign_on(operator, pin).await,
             Do::SignOff => books.sign_off().await,
@@ -155,7 +155,7 @@ impl Till {
             Do::CorrectTender { sequence, tender } => self.correct_tender(sequence, tender).await,
             Do::ToggleReturn => choose_next(books, None).await,
             Do::ReturnByFiscalCode { code } => choose_next(books, Some(code)).await,
-            Do::OpenShift { operator, pin, float } => open_shift(books, devices, operator, pin, float).await,
+            Do::OpenShift { operator, pin, float } => open_shift(books, devices, licensing, operator, pin, float).await,
             Do::MoveCash { kind, amount, reason } => move_cash(books, devices, kind, amount, reason).await,
             Do::ReportX => report_x(books, devices).await,
             Do::Count { counted } => count(books, counted).await,

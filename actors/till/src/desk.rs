@@ -159,6 +159,8 @@ pub enum Operation {
         /// According to the store. `None`: the date of the till's clock.
         #[serde(default)]
         business_day: Option<NaiveDate>,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        returns_only: bool,
     },
     /// Positive into the drawer, negative out of it.
     MoveCash {
@@ -254,6 +256,9 @@ pub(crate) struct Desk {
     pub(crate) linked: Option<Box<Linked>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) unsettled: Option<Box<Unsettled>>,
+    /// The shift was opened without a licence to sell.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) returns_only: bool,
 }
 
 impl Desk {
@@ -409,7 +414,8 @@ impl Desk {
 
     fn finish(&mut self, operation: Operation, at: DateTime<FixedOffset>) {
         match operation {
-            Operation::OpenShift { operator, float, business_day } => {
+            Operation::OpenShift { operator, float, business_day, returns_only } => {
+                self.returns_only = returns_only;
                 self.last_shift += 1;
                 let day = business_day.unwrap_or_else(|| at.date_naive());
                 let opened = Shift::open(self.last_shift, at, day, operator.number.clone(), float);
@@ -428,6 +434,6 @@ impl Desk {
 
     pub(crate) fn close_shift(&mut self) {
         self.blind_returns = self.shift.as_ref().map(|shift| (shift.business_day, self.blind_returns_of_day(shift)));
-        (self.shift, self.bought_back) = (None, None);
+        (self.shift, self.bought_back, self.returns_only) = (None, None, false);
     }
 }

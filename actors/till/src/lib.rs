@@ -42,6 +42,7 @@ mod draft;
 mod exchange;
 mod finding;
 mod goods;
+mod licence;
 mod linked;
 mod marks;
 pub mod old;

@@ -21,6 +21,7 @@ use crate::books::{Books, refused};
 use crate::counter::fiscal;
 use crate::counter::{Devices, device_says};
 use crate::desk::{Begun, Operation, Record, SignedOn};
+use crate::licence::Licensing;
 use crate::store::Changes;
 use crate::wire;
 
@@ -30,6 +31,7 @@ const DAY_DEADLINE: Duration = Duration::from_secs(2);
 pub(crate) async fn open_shift(
     books: &mut Books,
     devices: &mut Devices,
+    licensing: &mut Licensing,
     number: OperatorNumber,
     pin: String,
     float: Money,
@@ -53,10 +55,11 @@ pub(crate) async fn open_shift(
         trusted = Changes::of(vec![Record::ClockTrusted { at: books.now() }]);
     }
     Shift::open(1, books.now(), books.now().date_naive(), operator.number.clone(), float).map_err(refused)?;
+    let returns_only = !licensing.may_sell(books, &operator).await?;
     books.commit_if_any(trusted).await?;
     close_stray_shift(books, devices, &operator).await?;
     let business_day = business_day(books).await;
-    begin(books, devices, Operation::OpenShift { operator, float, business_day }).await
+    begin(books, devices, Operation::OpenShift { operator, float, business_day, returns_only }).await
 }
 
 /// A till that is newer than its store would send what the store cannot read. If the store does not answer, the check
@@ -234,7 +237,7 @@ async fn end_operation(
     let number = |operator: &Option<SignedOn>| operator.as_ref().map(|operator| operator.number.clone());
     let mut reply = TillReply::default();
     let document = match begun.operation {
-        Operation::OpenShift { operator, float, business_day } => Document::ShiftOpened(ShiftOpened {
+        Operation::OpenShift { operator, float, business_day, .. } => Document::ShiftOpened(ShiftOpened {
             store,
             till,
             shift: desk.last_shift + 1,

@@ -85,6 +85,7 @@ impl Till {
         if store::taken_up(&books.database.reader, uid).await.map_err(not_read)? {
             return Err(refused(Refusal::ParkedTaken(books.settings.till)));
         }
+        books.shift_allows(ReceiptKind::Sale)?;
         let parked = take_parked(books, uid).await?;
         let notes = go_on_with(books, participants, parked).await?;
         accounts.ask_who(books);

@@ -107,6 +107,7 @@ impl Till {
         unit: Option<UnitCode>,
     ) -> Result<TillReply, TillError> {
         let Till { books, devices, dialogue, participants, .. } = self;
+        books.shift_allows(books.next_kind())?;
         if books.receipt().is_some_and(|receipt| receipt.opening().of.is_some()) {
             // The return of a sale stays open when its refund fails. It must not take goods that were never sold.
             return Err(refused(Refusal::ReceiptOpen));

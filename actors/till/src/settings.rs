@@ -12,6 +12,7 @@ use devices::terminal::{Cancel, PaymentTerminal};
 use domain::ids::{StoreId, TillId};
 use link::bell::Bell;
 use link::requests::AskAbove;
+use messages::v1::licence::CheckLicence;
 use messages::v1::view::TillView;
 use migrations::database::Database;
 use runtime::clock::Clock;
@@ -193,4 +194,6 @@ pub struct TillPorts {
     pub counter: Counter,
     /// Features that take part in receipts.
     pub participants: Vec<ParticipantFactory>,
+    /// Asked only when a shift opens. `None`: every shift may open.
+    pub licence: Option<ActorRef<CheckLicence>>,
 }

@@ -19,6 +19,7 @@ use crate::books::Books;
 use crate::counter::Devices;
 use crate::counter::light::FiscalLight;
 use crate::dialogue::Dialogue;
+use crate::licence::Licensing;
 use crate::participants::{Participants, TellEnds};
 use crate::recovery::Comparison;
 use crate::settings::{TillPorts, TillSettings, ViewSender};
@@ -59,6 +60,7 @@ pub struct Till {
     pub(crate) participants: Participants,
     pub(crate) comparison: Comparison,
     pub(crate) training: Training,
+    pub(crate) licensing: Licensing,
     pub(crate) views: Option<ViewSender>,
     /// The version of the view.
     pub(crate) version: u64,
@@ -100,6 +102,7 @@ impl Till {
             participants: Participants::new(&ports.participants),
             comparison: Comparison::new(ports.compared),
             training: Training::new(ports.counter.training),
+            licensing: Licensing::new(ports.licence),
             views: ports.views,
         };
         till.books.vat_rates.of_driver = till.devices.fiscal.vat_rates();

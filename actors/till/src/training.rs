@@ -99,6 +99,7 @@ async fn training_till(books: &Books, ground: &TrainingGround, counter: Counter)
         compared: None,
         counter,
         participants: Vec::new(),
+        licence: None,
     };
     let mut till = Till::open(settings, ports).await.map_err(|error| error.to_string())?;
     if let Some(operator) = books.desk().operator.clone() {

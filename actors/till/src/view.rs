@@ -74,6 +74,7 @@ impl Till {
             server: nothing_known,
             unsent: 0,
             oldest_unsent: None,
+            licence: None,
             restored: dialogue.restored.map(str::to_owned),
             catalogue_version: books.catalogue.version(),
             asks: dialogue.asks().cloned(),
@@ -103,6 +104,7 @@ impl Till {
             exchange: exchange::shown(books),
             approval: dialogue.approval().cloned().map(Box::new),
             unsettled: desk.unsettled.as_ref().map(|unsettled| unsettled.payment.clone()),
+            returns_only: desk.returns_only,
         }
     }
 }

@@ -601,3 +601,25 @@ refusal-gift-balance-too-high = a gift card holds at most { $amount }
 refusal-paper-ran-out = the receipt is closed, but the paper ran out: load more
 refusal-not-added-earlier = an earlier scan, NOT added
 refusal-short-barcode = that is an item's code. If you mean the number, add .00
+
+banner-days = { $n ->
+    [one] Last day of grace
+   *[other] { $n } days of grace left
+}
+banner-unlicensed = UNLICENSED
+banner-refused = No new shifts
+banner-returns-only = RETURNS ONLY
+banner-reopen = RETURNS ONLY: close this shift and open a new one to sell
+banner-ask = tell your administrator
+reason-licence-removed = the licence was removed
+reason-licence-expired = the licence has expired
+reason-licence-overdue = licence not confirmed by head office
+reason-licence-too-many-stores = the licence does not cover this store
+reason-licence-no-product = the licence does not include this product
+reason-licence-no-module = the licence does not include this module
+reason-licence-no-seat = no licensed seat is free for this till
+reason-licence-unlicensed = more than one store or two tills
+asks-licence = The licence needs attention.
+asks-licence-confirm = A supervisor must confirm this shift.
+refusal-not-licensed = not licensed to sell: open again for returns only
+refusal-returns-only = this shift is for returns only

@@ -125,6 +125,10 @@ fn frame(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
         let line = rule(&model.training, area.width - 2);
         buffer.set_string(area.x, y, format!("{left}{line}{right}"), style);
     }
+    if let Some(banner) = &model.banner {
+        let text = cut(&format!(" {banner} "), places.status.width);
+        buffer.set_string(places.status.x, places.third_rule, text, Style::new().fg(Color::Black).bg(Color::Yellow));
+    }
 }
 
 /// A rule across the frame; in training it repeats the word for training.

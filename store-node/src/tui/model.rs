@@ -52,6 +52,8 @@ pub struct ViewModel {
     pub panel: Vec<(String, String)>,
     /// The word repeated across the frame in training; empty otherwise.
     pub training: String,
+    /// Licence trouble, shown on the rule above the status line.
+    pub banner: Option<String>,
     pub too_small: String,
 }
 
@@ -211,6 +213,7 @@ impl ViewModel {
             },
             panel: frame::panel(screen, stage, texts),
             training: if view.training { texts.say("mode-training") } else { String::new() },
+            banner: frame::banner(view, texts),
             too_small: texts.say("too-small"),
         }
     }

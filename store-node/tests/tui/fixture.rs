@@ -100,6 +100,8 @@ pub(crate) fn empty() -> TillView {
         exchange: None,
         approval: None,
         unsettled: None,
+        licence: None,
+        returns_only: false,
     }
 }
 

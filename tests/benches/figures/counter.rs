@@ -131,6 +131,7 @@ impl Counter {
             reconnect: TILL_RECONNECT,
             kept: None,
             screen: None,
+            computer: None,
         });
         let counter = Counter { till: till.await.expect("a till"), in_device };
         let mut compared = counter.till.compared.clone();

@@ -10,6 +10,7 @@ use domain::tender::TenderKind;
 use serde::{Deserialize, Serialize};
 
 use super::accounts::Identified;
+use super::licence::LicenceNotice;
 use super::receipt::{ManualDiscount, Receipt, ReceiptLine, Tender};
 use super::till::Ask;
 
@@ -85,6 +86,11 @@ pub struct TillView {
     /// The payment of a parked receipt whose terminal answer was lost.
     #[serde(default)]
     pub unsettled: Option<TerminalWork>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub licence: Option<Box<LicenceNotice>>,
+    /// The shift was opened without a licence to sell.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub returns_only: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

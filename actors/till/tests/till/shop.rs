@@ -167,6 +167,7 @@ impl Shop {
             tree.child(ChildSpec::new("above", "above", factory)).reference()
         });
         let ports = TillPorts {
+            licence: None,
             database: database.clone(),
             catalogue: catalogue.clone(),
             clock: self.clock.clone(),

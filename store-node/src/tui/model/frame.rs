@@ -5,6 +5,7 @@ use std::time::Duration;
 use chrono::{DateTime, FixedOffset};
 use domain::reason::{Reason, ReasonKind};
 use domain::receipt::ReceiptKind;
+use messages::v1::licence::NextShift;
 use messages::v1::receipt::ReceiptLine;
 use messages::v1::view::{Light, TillMode, TillView};
 
@@ -132,6 +133,19 @@ pub(super) fn prompt(screen: &Screen, view: &TillView, stage: Stage, texts: &Tex
         busy: busy.map_or_else(String::new, |busy| texts.say_with("busy", [("n", busy.as_secs().into())])),
         active: matches!(stage, Stage::Sale | Stage::Payment { .. }) && screen.help.is_none(),
     }
+}
+
+/// What licence trouble means for the cashier, its reason, and the code to tell the administrator.
+pub(super) fn banner(view: &TillView, texts: &Texts) -> Option<String> {
+    let Some(notice) = &view.licence else { return view.returns_only.then(|| texts.say("banner-reopen")) };
+    let effect = match (notice.next_shift, notice.days_left) {
+        _ if view.returns_only => texts.say("banner-returns-only"),
+        (NextShift::Refused, _) => texts.say("banner-refused"),
+        (_, Some(days)) => texts.say_with("banner-days", [("n", days.into())]),
+        (_, None) => texts.say("banner-unlicensed"),
+    };
+    let reason = texts.find(&format!("reason-licence-{}", notice.reason));
+    Some(format!("{effect}: {} ({})", reason.unwrap_or_else(|| texts.say("banner-ask")), notice.code))
 }
 
 pub(super) fn lights(view: &TillView, texts: &Texts, now: DateTime<FixedOffset>) -> Vec<LightModel> {

@@ -152,8 +152,8 @@ impl Session<'_> {
             given.compare_all();
         }
         if let Some((dataset, seen)) = given.giving.heads(&heads.versions)?
-            // Only the head office assigns versions; a store that was restored gets them again from above.
-            && self.wiring.settings.me.role == PeerRole::Hq
+            // A store that was restored gets the versions of the head office's datasets again from above.
+            && (self.wiring.settings.me.role == PeerRole::Hq || self.wiring.settings.own_datasets.contains(&dataset))
             && let Some(source) = self.wiring.source.clone()
         {
             let count_on = async move {

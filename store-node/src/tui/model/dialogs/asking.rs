@@ -48,6 +48,9 @@ pub(super) fn asking(asking: &Asking, view: &TillView, texts: &Texts) -> Dialog 
 
 /// Why a supervisor is needed, and for what item and amount.
 fn approval(right: &str, shown: Option<&ApprovalShown>, texts: &Texts) -> Vec<DialogRow> {
+    if shown.is_some_and(|shown| shown.asked == Asked::ShiftInGrace) {
+        return ["asks-licence", "asks-licence-confirm"].map(|key| DialogRow::Text(texts.say(key))).into();
+    }
     let size = |asked| match asked {
         Asked::Discount { hundredths } => Some(format!("{} %", texts.percent(hundredths.into()))),
         Asked::Voids { sum } | Asked::ReturnsWithoutReceipt { sum } => Some(texts.money(sum)),

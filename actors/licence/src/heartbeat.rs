@@ -1,0 +1,116 @@
+//! What a till and its store tell each other, in [`link::requests::LICENCE_HEARTBEAT`], and the terms that both keep.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::check_in::{Grant, NAME_BYTES_MAX};
+use crate::documents::{Allotment, Lease, Licence, PRODUCTS};
+use crate::fingerprint::Computer;
+use crate::grace::{self, Stage, Trouble};
+use crate::keys::vendor_keys;
+use crate::reason::Reason;
+use crate::signed::Signed;
+use crate::time::MINUTE_MS;
+
+/// Ten missed heartbeats free a seat.
+pub const LEASE_MS: i64 = 10 * MINUTE_MS;
+/// The pause between heartbeats of a till, and between check-ins of a store.
+pub(crate) const PAUSE: Duration = Duration::from_secs(60);
+/// The same while a seat or an answer is missing.
+pub(crate) const SHORT_PAUSE: Duration = Duration::from_secs(5);
+/// The same while the line is down, when trying sends nothing.
+pub(crate) const OFFLINE_PAUSE: Duration = Duration::from_secs(1);
+
+/// Safe to repeat. The answer is a [`Reply`], or nil from a store that has never heard from the head office.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Heartbeat {
+    pub product: String,
+    pub modules: Vec<String>,
+    pub computer: Computer,
+    pub occasion: Occasion,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Occasion {
+    Routine,
+    /// A cashier is waiting, so the store tries the head office before it refuses.
+    OpeningShift,
+    /// The till gives its seat back.
+    Stopping,
+}
+
+impl Heartbeat {
+    pub(crate) fn is_valid(&self) -> bool {
+        let mut texts = self.computer.parts.iter().chain([&self.computer.name]);
+        PRODUCTS.contains(&self.product.as_str()) && texts.all(|text| text.len() <= NAME_BYTES_MAX)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reply {
+    pub grant: Grant,
+    /// Without a seat it ends when it begins, and only tells the store's time.
+    pub lease: Signed<Lease>,
+    pub refusal: Option<Reason>,
+}
+
+/// A [`Grant`] whose signatures are good. It is stored as signed, and checked again when it is read.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(try_from = "Grant", into = "Grant")]
+pub(crate) struct Terms {
+    pub(crate) grant: Grant,
+    pub(crate) licence: Option<Licence>,
+    pub(crate) allotment: Allotment,
+}
+
+impl TryFrom<Grant> for Terms {
+    type Error = Reason;
+    fn try_from(grant: Grant) -> Result<Terms, Reason> {
+        let licence = grant.licence.as_ref().map(|licence| licence.verify(&vendor_keys())).transpose()?;
+        let allotment = grant.allotment.verify(&[grant.authority])?;
+        if allotment.licence_serial != licence.as_ref().map(|licence| licence.serial) {
+            return Err(Reason::Forged);
+        }
+        Ok(Terms { grant, licence, allotment })
+    }
+}
+
+impl From<Terms> for Grant {
+    fn from(terms: Terms) -> Grant {
+        terms.grant
+    }
+}
+
+impl Terms {
+    /// Refuses to go back to an older licence, to an older allotment, or to no licence at all.
+    pub(crate) fn may_replace(&self, current: Option<&Terms>) -> Result<(), Reason> {
+        let held = current.and_then(|current| current.licence.as_ref());
+        let Some(licence) = &self.licence else { return held.map_or(Ok(()), |_| Err(Reason::Removed)) };
+        licence.may_replace(held, &self.grant.authority)?;
+        match current.filter(|current| current.grant.authority == self.grant.authority) {
+            Some(current) if self.allotment.serial < current.allotment.serial => Err(Reason::Older),
+            _ => Ok(()),
+        }
+    }
+
+    /// What is wrong for all the store's tills at the trusted time `now_ms`.
+    pub(crate) fn trouble(&self, now_ms: i64) -> Option<Trouble> {
+        let Allotment { removed_ms, issued_ms, remark, .. } = self.allotment;
+        match &self.licence {
+            Some(licence) => grace::trouble(licence, removed_ms, issued_ms, now_ms),
+            None => (remark == Some(Reason::Unlicensed)).then(|| Trouble::new(Reason::Unlicensed, Stage::Marked)),
+        }
+    }
+
+    /// Why a till that finds no free seat is refused. It is not refused while seats cannot be counted.
+    pub(crate) fn shortage(&self, now_ms: i64) -> Option<Reason> {
+        match self.allotment.remark {
+            _ if self.licence.is_none() || now_ms >= self.allotment.until_ms => None,
+            Some(Reason::Recounting) => None,
+            Some(Reason::TooManyStores) => Some(Reason::TooManyStores),
+            _ => Some(Reason::NoSeat),
+        }
+    }
+}

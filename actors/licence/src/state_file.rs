@@ -1,0 +1,77 @@
+//! The licensing state of a store or a till: held in memory and copied to a file. A missing, damaged or unwritable file
+//! stops nothing, because the node above sends the documents again.
+
+use std::fs::{self, File};
+use std::io::{self, Read, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+const NAME: &str = "licence.json";
+/// Several times what a store with the most machines needs.
+const BYTES_MAX: u64 = 4 << 20;
+/// A store's file holds its signing key.
+const OWNER_ONLY: u32 = 0o600;
+
+pub(crate) struct StateFile<T> {
+    path: PathBuf,
+    state: Mutex<T>,
+    /// What was written last. Locked during a write.
+    written: Mutex<Vec<u8>>,
+    is_saved: AtomicBool,
+}
+
+impl<T: Default + Serialize + DeserializeOwned + Send + 'static> StateFile<T> {
+    pub(crate) fn open(folder: &Path) -> Arc<StateFile<T>> {
+        let path = folder.join(NAME);
+        let text = File::open(&path).and_then(|file| io::read_to_string(file.take(BYTES_MAX)));
+        let state = text.and_then(|text| Ok(serde_json::from_str::<T>(&text)?)).unwrap_or_else(|error| {
+            if error.kind() != io::ErrorKind::NotFound {
+                tracing::warn!(file = %path.display(), %error, "cannot read the licence state");
+            }
+            T::default()
+        });
+        Arc::new(StateFile {
+            path,
+            state: Mutex::new(state),
+            written: Mutex::default(),
+            is_saved: AtomicBool::new(true),
+        })
+    }
+
+    pub(crate) fn lock(&self) -> MutexGuard<'_, T> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// False after a save has failed.
+    pub(crate) fn is_saved(&self) -> bool {
+        self.is_saved.load(Ordering::Acquire)
+    }
+
+    /// Callers that wait at the same time share one write.
+    pub(crate) async fn save(self: &Arc<Self>) {
+        let this = self.clone();
+        let done = tokio::task::spawn_blocking(move || this.write()).await.unwrap_or_else(|error| Err(error.into()));
+        let is_saved = done.inspect_err(|error| tracing::warn!(%error, "cannot save the licence state")).is_ok();
+        self.is_saved.store(is_saved, Ordering::Release);
+    }
+
+    fn write(&self) -> io::Result<()> {
+        let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        let bytes = serde_json::to_vec(&*self.lock())?;
+        if bytes != *written || !self.path.exists() {
+            let fresh = self.path.with_extension("new");
+            let mut file = File::options().write(true).create(true).truncate(true).mode(OWNER_ONLY).open(&fresh)?;
+            file.write_all(&bytes)?;
+            file.sync_all()?;
+            fs::rename(fresh, &self.path)?;
+            File::open(self.path.with_file_name("."))?.sync_all()?;
+            *written = bytes;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,199 @@
+//! Licensing at a store server. Its agent checks in with the head office and leases seats to the tills from the
+//! allotment that it has saved, so a till never needs the line to the head office.
+
+pub mod leases;
+mod page;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use domain::ids::{StoreId, TillId};
+use futures_util::future::BoxFuture;
+use link::apply::Peer;
+use link::requests::{Answer, LICENCE_CHECK_IN, LICENCE_HEARTBEAT, Question, RequestError, put};
+use link::uplink::ASK_WITHIN;
+use messages::codec::{from_body, to_body};
+use program::feature::{Grown, Host};
+use runtime::actor::{Actor, Scope};
+use runtime::clock::Clock;
+use runtime::reference::ActorRef;
+use runtime::spec::{ChildSpec, StartError, Strategy};
+use serde_json::{Value, json};
+use tokio::sync::Mutex;
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::documents::Seats;
+use crate::grace::{Stage, Trouble};
+use crate::heartbeat::{Heartbeat, OFFLINE_PAUSE, Occasion, PAUSE, Reply, SHORT_PAUSE};
+use crate::reason::Reason;
+use crate::state_file::StateFile;
+use leases::Leases;
+
+/// How long a till that would be refused waits for the head office: half of what it waits for its store.
+const APPEAL_WITHIN: Duration = Duration::from_millis(1_500);
+
+/// `tills` are the names of those that are configured or enrolled.
+pub fn grow(host: &mut Host, store: &StoreId, tills: &[String], above: ActorRef<Question>) -> Grown {
+    let agent = Agent {
+        store: store.clone(),
+        expected: Arc::new(numbers(tills)),
+        clock: host.clock.clone(),
+        above,
+        leases: StateFile::open(&host.folder),
+        last: Arc::default(),
+        next: host.answer.clone(),
+    };
+    host.answer = Arc::new(agent.clone());
+    let pages = page::pages(agent.clone());
+    host.tree.group("licence", Strategy::OneForOne);
+    host.tree.child(ChildSpec::of("licence/agent", "licence_agent", move || agent.clone()));
+    Ok(Some(pages))
+}
+
+/// Refuses a new till that the licence has no room for. Goes by what the store server last saved in `folder`, so it
+/// works beside a running server and without the head office.
+pub fn may_add_till(folder: &Path, existing: &[String], till: TillId, clock: &Clock) -> anyhow::Result<()> {
+    let allowed = StateFile::<Leases>::open(folder).lock().may_add(&numbers(existing), till, clock.now_ms());
+    allowed.map_err(|reason| {
+        let advice = match reason {
+            Reason::NoSeat => "Revoke a till that is no longer used, or install a licence with more seats",
+            _ => "See the head office's Licence page",
+        };
+        anyhow::anyhow!("till {till} was not added. {reason}. {advice}. A new licence reaches a store within a minute")
+    })
+}
+
+/// Of `S1/3` or `3`.
+fn number(name: &str) -> Option<TillId> {
+    name.rsplit('/').next()?.parse().ok().map(TillId)
+}
+
+fn numbers(names: &[String]) -> BTreeSet<TillId> {
+    names.iter().filter_map(|name| number(name)).collect()
+}
+
+/// Clones share one state.
+#[derive(Clone)]
+pub struct Agent {
+    store: StoreId,
+    expected: Arc<BTreeSet<TillId>>,
+    clock: Clock,
+    above: ActorRef<Question>,
+    leases: Arc<StateFile<Leases>>,
+    /// Locked during a check-in, so that answers are applied in order.
+    last: Arc<Mutex<Option<Attempt>>>,
+    /// Answers the requests of other features.
+    next: Arc<dyn Answer>,
+}
+
+struct Attempt {
+    began: Instant,
+    demand: [Seats; 2],
+    outcome: Result<(), RequestError>,
+}
+
+impl Agent {
+    pub fn trouble(&self) -> Option<Trouble> {
+        self.leases.lock().trouble(self.clock.now_ms())
+    }
+
+    /// Checks in now. Callers that wait at the same time share one request. After an error the old allotment stays.
+    pub async fn check_in(&self) -> Result<(), RequestError> {
+        let called = Instant::now();
+        let mut last = self.last.lock().await;
+        if let Some(attempt) = last.as_ref().filter(|attempt| attempt.began > called) {
+            return attempt.outcome.clone();
+        }
+        let (began, demand) = (Instant::now(), self.demand());
+        last.insert(Attempt { began, demand, outcome: self.ask_head_office().await }).outcome.clone()
+    }
+
+    async fn ask_head_office(&self) -> Result<(), RequestError> {
+        let mut check_in = self.leases.lock().check_in(&self.expected, self.clock.now_ms());
+        // A restart must not bring back seats that were released.
+        check_in.release.take_if(|_| !self.leases.is_saved());
+        let answer = put(&self.above, LICENCE_CHECK_IN, to_body(&check_in), ASK_WITHIN).await?;
+        let grant = from_body(&answer).map_err(|_| Reason::Unreadable);
+        if let Err(reason) = grant.and_then(|grant| self.leases.lock().accept(&self.store, grant, self.clock.now_ms()))
+        {
+            tracing::warn!(%reason, "refused an allotment from the head office");
+            return Err(RequestError::Refused(reason.to_string()));
+        }
+        self.leases.save().await;
+        Ok(())
+    }
+
+    /// The head office is told at once when this changes.
+    fn demand(&self) -> [Seats; 2] {
+        let mut leases = self.leases.lock();
+        leases.sweep(self.clock.now_ms());
+        [leases.needed(), leases.keeps()]
+    }
+
+    async fn is_due(&self) -> bool {
+        let last = self.last.lock().await;
+        let Some(Attempt { began, demand, outcome }) = &*last else { return true };
+        let pause = match outcome {
+            Err(RequestError::NoLine) => OFFLINE_PAUSE,
+            Ok(()) if *demand != self.demand() => Duration::ZERO,
+            _ if self.leases.lock().lacks_seats() => SHORT_PAUSE,
+            _ => PAUSE,
+        };
+        began.elapsed() >= pause
+    }
+
+    async fn heartbeat(&self, till: TillId, beat: &Heartbeat) -> Option<Reply> {
+        let is_urgent = beat.occasion == Occasion::OpeningShift || !self.leases.lock().knows(till);
+        let decide = || self.leases.lock().heartbeat(till, beat, self.clock.now_ms());
+        let mut reply = decide();
+        let is_severe = || self.trouble().is_some_and(|it| matches!(it.stage, Stage::Supervisor | Stage::Refused));
+        if is_urgent && (reply.as_ref().is_none_or(|reply| reply.refusal.is_some()) || is_severe()) {
+            // Spawned, so that a late answer is still saved.
+            let agent = self.clone();
+            timeout(APPEAL_WITHIN, tokio::spawn(async move { agent.check_in().await })).await.ok();
+            reply = decide();
+        }
+        // A refusal promises nothing, and is repeated every few seconds.
+        if reply.as_ref().is_some_and(|reply| reply.refusal.is_none()) {
+            self.leases.save().await;
+        }
+        reply
+    }
+}
+
+impl Answer for Agent {
+    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        if type_id != LICENCE_HEARTBEAT {
+            return self.next.answer(from, type_id, body);
+        }
+        Box::pin(async move {
+            let till = number(&from.name).ok_or("only a till can lease a seat")?;
+            let beat = from_body(&body).ok().filter(Heartbeat::is_valid).ok_or("the heartbeat is not valid")?;
+            Ok(to_body(&self.heartbeat(till, &beat).await))
+        })
+    }
+}
+
+impl Actor for Agent {
+    type State = Value;
+
+    async fn started(&mut self, scope: &Scope<Agent>) -> Result<(), StartError> {
+        let agent = self.clone();
+        scope.spawn(async move {
+            loop {
+                if agent.is_due().await {
+                    agent.check_in().await.ok();
+                }
+                sleep(OFFLINE_PAUSE).await;
+            }
+        });
+        Ok(())
+    }
+
+    fn observe(&self) -> Value {
+        let trouble = self.trouble();
+        json!({ "seats_in_use": self.leases.lock().in_use(), "trouble": trouble })
+    }
+}

@@ -1,0 +1,234 @@
+//! A store's allotment and who holds its seats. Pure: `clock_ms` is a reading of the store's clock.
+
+use std::collections::BTreeSet;
+
+use domain::ids::{StoreId, TillId};
+use serde::{Deserialize, Serialize};
+
+use crate::check_in::{CheckIn, Grant, MACHINES_MAX, Machine};
+use crate::documents::{Lease, RETAIL, Release, Seats, seats_of};
+use crate::fingerprint::Computer;
+use crate::grace::{Stage, Trouble};
+use crate::heartbeat::{Heartbeat, LEASE_MS, Occasion, Reply, Terms};
+use crate::keys::SecretKey;
+use crate::reason::Reason;
+use crate::signed::Signed;
+use crate::time::{DAY_MS, TrustedTime};
+
+/// A machine that is silent for this long leaves the list.
+const FORGET_AFTER_MS: i64 = 90 * DAY_MS;
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Leases {
+    key: SecretKey,
+    time: TrustedTime,
+    pub(super) terms: Option<Terms>,
+    pub(super) machines: Vec<Entry>,
+    /// Tills that do not count until they are heard from again, even if the settings still name them.
+    dropped: BTreeSet<TillId>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Entry {
+    pub(super) till: TillId,
+    pub(super) product: String,
+    pub(super) computer: Computer,
+    pub(super) seen_ms: i64,
+    pub(super) state: State,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum State {
+    Seated,
+    /// Without a seat, and not refused: there is no licence, or seats cannot be counted now.
+    Running,
+    Refused(Reason),
+    Off,
+}
+
+impl Default for Leases {
+    fn default() -> Leases {
+        let (key, time) = (SecretKey::generate(), TrustedTime::default());
+        Leases { key, time, terms: None, machines: Vec::new(), dropped: BTreeSet::new() }
+    }
+}
+
+impl Leases {
+    /// Frees the seats of silent machines and returns the trusted time. Every decision begins with it.
+    pub(super) fn sweep(&mut self, clock_ms: i64) -> i64 {
+        let now_ms = self.time.tick(clock_ms);
+        self.machines.retain_mut(|machine| {
+            // The head office may have corrected a time that was far ahead.
+            machine.seen_ms = machine.seen_ms.min(now_ms);
+            if now_ms - machine.seen_ms >= LEASE_MS {
+                machine.state = State::Off;
+            }
+            now_ms - machine.seen_ms < FORGET_AFTER_MS
+        });
+        now_ms
+    }
+
+    /// Gives, renews or takes back a seat. `None` until the head office has answered once.
+    pub fn heartbeat(&mut self, till: TillId, beat: &Heartbeat, clock_ms: i64) -> Option<Reply> {
+        let now_ms = self.sweep(clock_ms);
+        self.dropped.remove(&till);
+        // Another computer under the same number keeps its seat until its lease ends.
+        self.machines.retain(|other| {
+            (other.till, &other.product) != (till, &beat.product)
+                || (other.state == State::Seated && !beat.computer.matches(&other.computer.parts))
+        });
+        let state = self.decide(beat, now_ms);
+        let (product, computer) = (beat.product.clone(), beat.computer.clone());
+        if self.machines.len() < MACHINES_MAX {
+            self.machines.push(Entry { till, product, computer, seen_ms: now_ms, state });
+            self.machines.sort_by_key(|machine| machine.till);
+        }
+        let Terms { grant, allotment, .. } = self.terms.as_ref()?;
+        let lease = Lease {
+            store: allotment.store.clone(),
+            till,
+            product: beat.product.clone(),
+            machine: beat.computer.parts.to_vec(),
+            issued_ms: now_ms,
+            until_ms: if state == State::Seated { allotment.until_ms.min(now_ms + LEASE_MS) } else { now_ms },
+        };
+        Some(Reply { grant: grant.clone(), lease: Signed::new(&lease, &self.key), refusal: state.refusal() })
+    }
+
+    fn decide(&self, beat: &Heartbeat, now_ms: i64) -> State {
+        if beat.occasion == Occasion::Stopping {
+            return State::Off;
+        }
+        let Some(terms @ Terms { licence: Some(licence), allotment, .. }) = &self.terms else { return State::Running };
+        let is_free = seats_of(&self.in_use(), &beat.product) < seats_of(&allotment.seats, &beat.product);
+        match licence.covers(&beat.product, &beat.modules) {
+            Err(reason) => State::Refused(reason),
+            Ok(()) if is_free && now_ms < allotment.until_ms && self.machines.len() < MACHINES_MAX => State::Seated,
+            Ok(()) => terms.shortage(now_ms).map_or(State::Running, State::Refused),
+        }
+    }
+
+    /// Forgets the machines of `till` and frees their seats. Returns whether there were any.
+    pub fn drop_till(&mut self, till: TillId) -> bool {
+        let is_known = self.knows(till);
+        self.machines.retain(|machine| machine.till != till);
+        if self.dropped.len() < MACHINES_MAX && is_known {
+            self.dropped.insert(till);
+        }
+        is_known
+    }
+
+    pub(super) fn knows(&self, till: TillId) -> bool {
+        self.machines.iter().any(|machine| machine.till == till)
+    }
+
+    fn count(&self, counts: impl Fn(State) -> bool) -> Seats {
+        let mut seats = Seats::new();
+        for machine in self.machines.iter().filter(|machine| counts(machine.state)) {
+            *seats.entry(machine.product.clone()).or_default() += 1;
+        }
+        seats
+    }
+
+    pub fn in_use(&self) -> Seats {
+        self.count(|state| state == State::Seated)
+    }
+
+    pub(super) fn needed(&self) -> Seats {
+        self.count(|state| !matches!(state, State::Off | State::Refused(Reason::NoProduct | Reason::NoModule)))
+    }
+
+    /// The seats that the head office must not give to another store.
+    pub(super) fn keeps(&self) -> Seats {
+        let mut keeps = self.in_use();
+        for (product, allotted) in self.terms.iter().flat_map(|terms| &terms.allotment.seats) {
+            let kept = keeps.entry(product.clone()).or_default();
+            *kept = (*kept).max(*allotted);
+        }
+        keeps
+    }
+
+    pub(super) fn lacks_seats(&self) -> bool {
+        let Some(Terms { licence: Some(_), allotment, .. }) = &self.terms else { return false };
+        self.needed().iter().any(|(product, needed)| *needed > seats_of(&allotment.seats, product))
+    }
+
+    /// Asks for seats for `expected` tills too, so that they can start while the line to the head office is down.
+    pub fn check_in(&mut self, expected: &BTreeSet<TillId>, clock_ms: i64) -> CheckIn {
+        self.sweep(clock_ms);
+        let mut wanted = self.count(|_| true);
+        let unseen = expected.difference(&self.dropped).filter(|till| !self.knows(**till));
+        for _ in unseen.take(MACHINES_MAX.saturating_sub(self.machines.len())) {
+            *wanted.entry(RETAIL.to_owned()).or_default() += 1;
+        }
+        let release = |Terms { allotment, .. }: &Terms| {
+            let release = Release { store: allotment.store.clone(), serial: allotment.serial, keeps: self.keeps() };
+            Signed::new(&release, &self.key)
+        };
+        let machine = |entry: &Entry| Machine {
+            till: entry.till,
+            product: entry.product.clone(),
+            name: entry.computer.name.clone(),
+            seen_ms: entry.seen_ms,
+            has_seat: entry.state == State::Seated,
+        };
+        let terms = self.terms.as_ref();
+        CheckIn {
+            store_key: self.key.public(),
+            licence: terms.and_then(|terms| terms.grant.licence.clone()),
+            allotment: terms.map(|terms| terms.grant.allotment.clone()),
+            release: terms.map(release),
+            needed: self.needed(),
+            wanted,
+            machines: self.machines.iter().map(machine).collect(),
+        }
+    }
+
+    /// Takes the answer to the latest check-in. A refused answer changes nothing.
+    pub fn accept(&mut self, store: &StoreId, mut grant: Grant, clock_ms: i64) -> Result<(), Reason> {
+        let dropped = std::mem::take(&mut grant.dropped);
+        let terms = Terms::try_from(grant)?;
+        if terms.allotment.store != *store || terms.allotment.store_key != self.key.public() {
+            return Err(Reason::Foreign);
+        }
+        terms.may_replace(self.terms.as_ref())?;
+        self.time.confirm(terms.allotment.issued_ms, clock_ms, DAY_MS);
+        self.terms = Some(terms);
+        for till in dropped {
+            self.drop_till(till);
+        }
+        Ok(())
+    }
+
+    /// What the store's administrator should know.
+    pub fn trouble(&mut self, clock_ms: i64) -> Option<Trouble> {
+        let now_ms = self.sweep(clock_ms);
+        let refusals = self.machines.iter().filter_map(|machine| machine.state.refusal());
+        let refusals = refusals.map(|reason| Trouble::new(reason, Stage::Administrator));
+        Trouble::worst(refusals.chain(self.terms.as_ref()?.trouble(now_ms)))
+    }
+
+    /// Whether the licence has room for `till` beside the `existing` ones. Replacing a till's computer needs none.
+    pub fn may_add(&mut self, existing: &BTreeSet<TillId>, till: TillId, clock_ms: i64) -> Result<(), Reason> {
+        let now_ms = self.sweep(clock_ms);
+        let terms = self.terms.as_ref().filter(|_| !existing.contains(&till));
+        let Some(terms @ Terms { licence: Some(licence), allotment, .. }) = terms else { return Ok(()) };
+        if let Some(Trouble { reason, stage: Stage::Refused, .. }) = terms.trouble(now_ms) {
+            return Err(reason);
+        }
+        // Which product the new till will run is not known yet.
+        let of_product = |product: &String| {
+            seats_of(&allotment.seats, product) as usize + seats_of(&allotment.spare, product) as usize
+        };
+        let has_room =
+            existing.difference(&self.dropped).count() < licence.products.keys().map(of_product).sum::<usize>();
+        terms.shortage(now_ms).filter(|reason| !has_room || *reason == Reason::TooManyStores).map_or(Ok(()), Err)
+    }
+}
+
+impl State {
+    fn refusal(self) -> Option<Reason> {
+        if let State::Refused(reason) = self { Some(reason) } else { None }
+    }
+}

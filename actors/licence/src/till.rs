@@ -1,0 +1,125 @@
+//! Licensing at a till. Its keeper renews the lease in the background, and tells the till whether a shift may open.
+
+pub mod seat;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use link::requests::{LICENCE_HEARTBEAT, Question, RequestError, put};
+use link::uplink::ASK_WITHIN;
+use messages::codec::{from_body, to_body};
+use messages::v1::licence::{CheckLicence, LicenceNotice, NextShift};
+use runtime::actor::{Actor, Handle, Scope};
+use runtime::clock::Clock;
+use runtime::reference::ActorRef;
+use runtime::spec::StartError;
+use serde_json::{Value, json};
+
+use crate::documents::RETAIL;
+use crate::fingerprint::Computer;
+use crate::grace::{Stage, Trouble};
+use crate::heartbeat::{Heartbeat, OFFLINE_PAUSE, Occasion, PAUSE, Reply, SHORT_PAUSE};
+use crate::state_file::StateFile;
+use seat::Seat;
+
+/// If the store does not take the seat back in this time, the lease simply runs out.
+const RELEASE_WITHIN: Duration = Duration::from_millis(500);
+
+/// Clones share one state.
+#[derive(Clone)]
+pub struct Keeper {
+    beat: Arc<Heartbeat>,
+    clock: Clock,
+    store: ActorRef<Question>,
+    seat: Arc<StateFile<Seat>>,
+    /// Whether a heartbeat has gone out since the start. The seat may have been taken while the till was off.
+    has_asked: Arc<AtomicBool>,
+}
+
+impl Keeper {
+    /// For a retail till whose files are in `folder`.
+    pub fn retail(folder: &Path, computer: Computer, clock: Clock, store: ActorRef<Question>) -> Keeper {
+        let beat = Heartbeat { product: RETAIL.to_owned(), modules: Vec::new(), computer, occasion: Occasion::Routine };
+        Keeper { beat: Arc::new(beat), clock, store, seat: StateFile::open(folder), has_asked: Arc::default() }
+    }
+
+    fn trouble(&self) -> Option<Trouble> {
+        self.seat.lock().trouble(&self.beat.computer, self.clock.now_ms())
+    }
+
+    /// What the cashier should know. Only reads memory.
+    pub fn notice(&self) -> Option<LicenceNotice> {
+        let Trouble { reason, stage, days_left } = self.trouble()?;
+        let next_shift = match stage {
+            Stage::Administrator => return None,
+            Stage::Cashier => NextShift::Opens,
+            Stage::Supervisor => NextShift::NeedsSupervisor,
+            Stage::Marked => NextShift::Marked,
+            Stage::Refused => NextShift::Refused,
+        };
+        Some(LicenceNotice { reason: reason.name().to_owned(), code: reason.code().to_owned(), days_left, next_shift })
+    }
+
+    async fn send(&self, occasion: Occasion, within: Duration) -> Result<Vec<u8>, RequestError> {
+        put(&self.store, LICENCE_HEARTBEAT, to_body(&Heartbeat { occasion, ..Heartbeat::clone(&self.beat) }), within)
+            .await
+    }
+
+    /// Sends a heartbeat and returns the pause until the next. After an error the till keeps what it has.
+    pub async fn renew(&self, occasion: Occasion) -> Duration {
+        let pause = match self.send(occasion, ASK_WITHIN).await.map(|body| from_body::<Option<Reply>>(&body)) {
+            Err(RequestError::NoLine) => return OFFLINE_PAUSE,
+            Err(RequestError::Deadline) | Ok(Ok(None)) => SHORT_PAUSE,
+            // An older store does not know the request.
+            Err(RequestError::Refused(_)) | Ok(Err(_)) => PAUSE,
+            Ok(Ok(Some(reply))) => {
+                let pause = if reply.refusal.is_some() { SHORT_PAUSE } else { PAUSE };
+                if let Err(reason) = self.seat.lock().accept(reply, self.clock.now_ms()) {
+                    tracing::warn!(%reason, "refused a lease from the store");
+                }
+                self.seat.save().await;
+                pause
+            }
+        };
+        // A till that starts makes its store check in, so there may be news soon.
+        if self.has_asked.swap(true, Ordering::AcqRel) { pause } else { SHORT_PAUSE }
+    }
+}
+
+impl Actor for Keeper {
+    type State = Value;
+
+    async fn started(&mut self, scope: &Scope<Keeper>) -> Result<(), StartError> {
+        let keeper = self.clone();
+        scope.spawn(async move {
+            loop {
+                tokio::time::sleep(keeper.renew(Occasion::Routine).await).await;
+            }
+        });
+        Ok(())
+    }
+
+    async fn stopping(&mut self) {
+        self.send(Occasion::Stopping, RELEASE_WITHIN).await.ok();
+        self.seat.save().await;
+    }
+
+    fn observe(&self) -> Value {
+        json!({ "trouble": self.trouble() })
+    }
+}
+
+impl Handle<CheckLicence> for Keeper {
+    async fn handle(&mut self, check: CheckLicence, _: &Scope<Keeper>) -> Option<LicenceNotice> {
+        self.seat.lock().witness(check.journal_ms.unwrap_or_default(), self.clock.now_ms());
+        let is_severe = self.trouble().is_some_and(|it| matches!(it.stage, Stage::Supervisor | Stage::Refused));
+        if is_severe || !self.has_asked.load(Ordering::Acquire) {
+            self.renew(Occasion::OpeningShift).await;
+        }
+        // Offline too, so that the time that has passed survives a restart.
+        self.seat.save().await;
+        self.notice()
+    }
+}

@@ -1,0 +1,158 @@
+//! A store's leases and a till's seat, with the real pool above them.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use domain::ids::{StoreId, TillId};
+use licence::check_in::Grant;
+use licence::documents::{Entitlement, Licence, RETAIL};
+use licence::fingerprint::Computer;
+use licence::heartbeat::{Heartbeat, Occasion};
+use licence::keys::SecretKey;
+use licence::pool::{Pool, Share};
+use licence::reason::Reason;
+use licence::signed::Signed;
+use licence::store::leases::Leases;
+use licence::till::seat::Seat;
+use licence::time::{DAY_MS, MINUTE_MS};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+
+const START_MS: i64 = 1_800_000_000_000;
+
+fn terms(serial: u64, seats: u32) -> Licence {
+    let products = [(RETAIL.to_owned(), Entitlement { seats, ..Entitlement::default() })].into();
+    Licence { serial, products, ..Licence::default() }
+}
+
+fn install(pool: &mut Pool, serial: u64, seats: u32) {
+    pool.tick(START_MS);
+    pool.install(&Signed::new(&terms(serial, seats), &SecretKey::development()), START_MS).expect("a good licence");
+}
+
+fn beat(occasion: Occasion) -> Heartbeat {
+    Heartbeat { product: RETAIL.to_owned(), modules: Vec::new(), computer: Computer::default(), occasion }
+}
+
+struct Store {
+    share: Share,
+    leases: Leases,
+}
+
+impl Store {
+    fn new(code: &str) -> Store {
+        Store { share: Share::new(StoreId::new(code).expect("a code")), leases: Leases::default() }
+    }
+
+    fn ask(&mut self, pool: &mut Pool, now_ms: i64) -> Grant {
+        pool.tick(now_ms);
+        pool.check_in(&mut self.share, &self.leases.check_in(&[TillId(1)].into(), now_ms))
+    }
+
+    fn accept(&mut self, grant: Grant, now_ms: i64) -> Result<(), Reason> {
+        self.leases.accept(&self.share.store, grant, now_ms)
+    }
+}
+
+#[test]
+fn invariant_il1_the_leases_that_tills_hold_never_exceed_the_licence() {
+    const SEATS: u32 = 5;
+    let mut most = 0;
+    for seed in 0..8 {
+        let (mut random, mut now_ms) = (StdRng::seed_from_u64(seed), START_MS);
+        let (mut pool, mut stores) = (Pool::new(SecretKey::generate()), ["A", "B", "C"].map(Store::new));
+        install(&mut pool, 1, SEATS);
+        let mut held_until = BTreeMap::new();
+        for _ in 0..300 {
+            let (at, till) = (random.random_range(0..stores.len()), TillId(random.random_range(1..=4)));
+            let store = &mut stores[at];
+            match random.random_range(0..100) {
+                0 => now_ms += 16 * DAY_MS,
+                1..8 => now_ms += random.random_range(0..6 * MINUTE_MS),
+                8..12 => pool.sweep(&mut store.share),
+                // The answer is lost.
+                12..20 => drop(store.ask(&mut pool, now_ms)),
+                20..40 => {
+                    let grant = store.ask(&mut pool, now_ms);
+                    store.accept(grant, now_ms).unwrap();
+                }
+                roll => {
+                    let beat = beat(if roll < 60 { Occasion::Stopping } else { Occasion::Routine });
+                    let Some(reply) = store.leases.heartbeat(till, &beat, now_ms) else { continue };
+                    let key = reply.grant.allotment.verify(&[reply.grant.authority]).unwrap().store_key;
+                    held_until.insert((at, till), reply.lease.verify(&[key]).unwrap().until_ms);
+                }
+            }
+            most = most.max(held_until.values().filter(|until_ms| **until_ms > now_ms).count());
+            assert!(most <= SEATS as usize, "seed {seed}");
+        }
+    }
+    assert_eq!(most, SEATS as usize);
+}
+
+#[test]
+fn invariant_il5_stores_and_tills_refuse_older_foreign_and_self_signed_documents() {
+    let (mut pool, mut store, mut seat) = (Pool::new(SecretKey::generate()), Store::new("A"), Seat::default());
+    let [unlicensed, older, current] = [0, 1, 2].map(|serial| {
+        if serial > 0 {
+            install(&mut pool, serial, 3);
+        }
+        let grant = store.ask(&mut pool, START_MS);
+        store.accept(grant, START_MS).unwrap();
+        let reply = store.leases.heartbeat(TillId(1), &beat(Occasion::Routine), START_MS).unwrap();
+        seat.accept(reply.clone(), START_MS).unwrap();
+        reply
+    });
+    let (mut stripped, mut self_signed) = (current.clone(), current);
+    stripped.grant.licence = None;
+    self_signed.grant.licence = Some(Signed::new(&terms(2, 999), &SecretKey::generate()));
+    for (reply, reason) in [
+        (unlicensed, Reason::Removed),
+        (older, Reason::Older),
+        (stripped, Reason::Forged),
+        (self_signed, Reason::UnknownKey),
+    ] {
+        assert_eq!(store.accept(reply.grant.clone(), START_MS), Err(reason));
+        assert_eq!(seat.accept(reply, START_MS), Err(reason));
+    }
+    assert_eq!(store.accept(Store::new("B").ask(&mut pool, START_MS), START_MS), Err(Reason::Foreign));
+}
+
+#[test]
+fn a_product_or_module_that_was_not_bought_gets_no_seat() {
+    let (mut pool, mut store) = (Pool::new(SecretKey::generate()), Store::new("A"));
+    install(&mut pool, 1, 3);
+    let grant = store.ask(&mut pool, START_MS);
+    store.accept(grant, START_MS).unwrap();
+    for (beat, reason) in [
+        (Heartbeat { product: "show".to_owned(), ..beat(Occasion::Routine) }, Reason::NoProduct),
+        (Heartbeat { modules: vec!["kitchen".to_owned()], ..beat(Occasion::Routine) }, Reason::NoModule),
+    ] {
+        assert_eq!(store.leases.heartbeat(TillId(1), &beat, START_MS).unwrap().refusal, Some(reason));
+    }
+    assert!(store.leases.in_use().is_empty());
+}
+
+#[test]
+fn a_computer_is_recognised_by_any_two_of_its_four_parts() {
+    let root = tempfile::tempdir().unwrap();
+    let write = |file: &str, text: String| {
+        let file = root.path().join(file);
+        fs::create_dir_all(file.parent().unwrap()).unwrap();
+        fs::write(file, text).unwrap();
+    };
+    let unreadable = Computer::read(root.path());
+    write("sys/class/net/eth0/device", String::new());
+    let parts =
+        ["sys/class/dmi/id/product_uuid", "sys/block/sda/device/wwid", "sys/class/net/eth0/address", "etc/machine-id"];
+    let with_replaced = |bits: u32| {
+        write("sys/class/net/bridge0/address", bits.to_string());
+        parts.iter().enumerate().for_each(|(at, file)| write(file, format!("{at}-{}\n", (bits >> at) & 1)));
+        Computer::read(root.path())
+    };
+    let original = with_replaced(0);
+    for bits in 0..16_u32 {
+        assert_eq!(with_replaced(bits).matches(&original.parts), bits.count_ones() <= 2, "{bits:04b}");
+    }
+    assert!(unreadable.matches(&unreadable.parts) && unreadable.matches(&original.parts));
+}

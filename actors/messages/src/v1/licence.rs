@@ -1,0 +1,37 @@
+//! All that a till knows about licensing: one question when a shift opens, and a notice for its screen.
+
+use actix::Message;
+use serde::{Deserialize, Serialize};
+
+/// May a shift be opened?
+///
+/// Sender: the till, which opens the shift if no answer comes. Answer: what is wrong, if anything. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "Option<LicenceNotice>")]
+pub struct CheckLicence {
+    /// The latest time in the till's journal, which records every fiscal document.
+    pub journal_ms: Option<i64>,
+}
+
+/// Licence trouble that the cashier should know about.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LicenceNotice {
+    /// For example `no-seat`.
+    pub reason: String,
+    /// Names the reason's page in `deploy/errors`.
+    pub code: String,
+    /// Of grace, including today.
+    pub days_left: Option<u32>,
+    pub next_shift: NextShift,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NextShift {
+    Opens,
+    /// It opens, and the screen says "unlicensed".
+    Marked,
+    NeedsSupervisor,
+    /// It opens only for returns.
+    Refused,
+}

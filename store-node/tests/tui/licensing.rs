@@ -1,0 +1,49 @@
+//! Licence trouble on the cashier's screen.
+
+use domain::refusal::Refusal;
+use domain::rights::Asked;
+use licence::reason::Reason;
+use messages::v1::licence::{LicenceNotice, NextShift};
+use messages::v1::till::Ask;
+use messages::v1::view::{ApprovalShown, TillMode, TillView};
+use store_node::tui::texts::{Language, Texts};
+
+use super::fixture::{Fingers, empty, refused_by};
+use super::frames::{check, text};
+
+fn closed(reason: Reason, next_shift: NextShift, days_left: Option<u32>) -> TillView {
+    let notice = LicenceNotice { reason: reason.name().into(), code: reason.code().into(), days_left, next_shift };
+    TillView { licence: Some(Box::new(notice)), mode: TillMode::ShiftClosed, shift: None, ..empty() }
+}
+
+#[test]
+fn every_banner_has_its_reason_and_fits_the_smallest_window() {
+    use Reason::*;
+    for language in [Language::En, Language::Ru, Language::Uk] {
+        let texts = Texts::new(language);
+        for reason in [Removed, Expired, Overdue, TooManyStores, NoProduct, NoModule, NoSeat, Unlicensed] {
+            let why = texts.find(&format!("reason-licence-{}", reason.name())).unwrap();
+            for (next_shift, days) in
+                [(NextShift::Opens, Some(23)), (NextShift::Marked, None), (NextShift::Refused, None)]
+            {
+                let frame = text(&Fingers::on(closed(reason, next_shift, days)), language);
+                assert!(frame.contains(&format!("{why} ({})", reason.code())), "{frame}");
+            }
+        }
+        let frame = text(&Fingers::on(TillView { returns_only: true, ..empty() }), language);
+        assert!(frame.contains(&texts.say("banner-reopen")), "{frame}");
+    }
+}
+
+#[tokio::test]
+async fn a_shift_is_confirmed_by_a_supervisor_or_refused() {
+    let approval = Some(Box::new(ApprovalShown { asked: Asked::ShiftInGrace, limit: None, item: None, amount: None }));
+    let asks = Some(Ask::Approval { right: "approve".into() });
+    let view = TillView { asks, approval, ..closed(Reason::Expired, NextShift::NeedsSupervisor, Some(6)) };
+    check("licence_confirm", &Fingers::on(view));
+
+    let mut fingers = Fingers::on(closed(Reason::NoSeat, NextShift::Refused, None));
+    let refusal = refused_by(Refusal::NotLicensed(Reason::NoSeat.code().into()));
+    fingers.press_with("7<Enter>1234<Enter>100<Enter>", refusal).await;
+    check("licence_refused", &fingers);
+}
