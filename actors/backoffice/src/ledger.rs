@@ -5,6 +5,7 @@
 
 mod audit;
 pub(crate) mod check;
+pub mod foreign;
 mod incident;
 mod known;
 mod marks;
@@ -50,7 +51,8 @@ impl TradeLedger {
     async fn work(&self, transaction: &DatabaseTransaction, batch: &[Received]) -> Result<Vec<Outcome>, DbErr> {
         let decoded: Vec<_> =
             batch.iter().map(|received| Document::from_body(received.type_id, &received.body)).collect();
-        let mut tills = Tills::load(transaction, batch).await?;
+        let stores = batch.iter().map(|received| received.origin.store.as_str()).collect();
+        let mut tills = Tills::load(transaction, stores).await?;
         let mut known = Known::load(transaction, &decoded, &tills).await?;
         let mut page = Page::default();
         let mut held = HashSet::new();

@@ -125,10 +125,20 @@ impl Scan {
         db: &DatabaseConnection,
         wanted: impl Fn(&str) -> bool,
     ) -> Result<Option<Vec<Item>>, DbErr> {
-        let rows = rows_after(db, ITEMS, "", self.after.as_deref(), SEARCH_STEP_ROWS).await?;
+        let Some(rows) = self.next_rows(db, ITEMS).await? else { return Ok(None) };
+        rows.iter().filter(|row| wanted(&row.key)).map(body).collect::<Result<_, _>>().map(Some)
+    }
+
+    /// The same for the live rows of any dataset, not decoded.
+    pub(crate) async fn next_rows(
+        &mut self,
+        db: &DatabaseConnection,
+        dataset: &str,
+    ) -> Result<Option<Vec<Model>>, DbErr> {
+        let rows = rows_after(db, dataset, "", self.after.as_deref(), SEARCH_STEP_ROWS).await?;
         let Some(last) = rows.last() else { return Ok(None) };
         self.after = Some(last.key.clone());
-        rows.iter().filter(|row| wanted(&row.key)).map(body).collect::<Result<_, _>>().map(Some)
+        Ok(Some(rows))
     }
 }
 

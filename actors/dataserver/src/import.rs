@@ -12,6 +12,7 @@ mod index;
 pub(crate) mod items;
 pub(crate) mod layout;
 pub(crate) mod plan;
+pub mod records;
 pub mod view;
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};

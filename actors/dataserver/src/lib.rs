@@ -2,7 +2,7 @@
 //!
 //! One actor, the [`CataloguePublisher`](publisher::CataloguePublisher), is the only writer of items, in-store barcode
 //! rules, operators and till settings. It writes dataset rows, which the link replicates by version to the stores and,
-//! unchanged, to each till's catalogue.
+//! unchanged, to each till's catalogue. A store that owns its items ([`owner`]) has a publisher for them.
 //!
 //! Invariants:
 //! - DS-1 Data that breaks a rule of `domain` is not published; the answer names the field and the reason.
@@ -11,6 +11,7 @@
 //! - DS-4 The link is notified after the commit, never before.
 //! - DS-5 Earlier prices of an item are taken from what was published, never from the sender.
 //! - DS-6 Applying a preview or undoing an import never overwrites a field that was edited in between.
+//! - DS-7 A partner's file never puts an item on sale at a price of zero, and never replaces the catalogue by nothing.
 //!
 //! Must never: store a PIN or card code in clear, or hold the database's writer beyond one bounded transaction.
 
@@ -20,6 +21,7 @@ pub mod export;
 pub mod import;
 pub mod invalid;
 mod items;
+pub mod owner;
 pub mod pages;
 pub mod pin;
 pub mod publisher;

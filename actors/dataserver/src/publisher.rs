@@ -6,7 +6,7 @@
 
 mod blocks;
 pub mod edits;
-mod imports;
+pub(crate) mod imports;
 pub(crate) mod operators;
 mod settings;
 

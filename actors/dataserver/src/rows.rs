@@ -81,6 +81,14 @@ pub(crate) async fn remove(
     Ok(Written { published: Published { version, changed, unchanged: all - changed }, added: 0, removed: changed })
 }
 
+/// Leaves no tombstones, so it is only for datasets that no link carries.
+pub(crate) async fn delete(db: &impl ConnectionTrait, dataset: &str, keys: Vec<String>) -> Result<(), DbErr> {
+    for some in keys.chunks(KEYS_ASKED_MAX) {
+        Entity::delete_many().filter(Column::Dataset.eq(dataset)).filter(Column::Key.is_in(some)).exec(db).await?;
+    }
+    Ok(())
+}
+
 /// Lock the dataset for this transaction, so that a publisher in another process cannot change the compared rows.
 pub(crate) async fn hold(transaction: &DatabaseTransaction, dataset: &str) -> Result<(), DbErr> {
     dataset_head::Entity::find_by_id(dataset.to_owned()).lock_exclusive().one(transaction).await?;

@@ -1,15 +1,17 @@
-//! The child of a head office's tree that publishes what the tills must know.
+//! The child of a server's tree that publishes what the tills must know.
 
 use std::sync::Arc;
 
 use link::bell::Bell;
 use migrations::database::Database;
-use program::feature::{Grown, Host};
+use program::feature::Host;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tokio::sync::watch;
+use web::site::Pages;
 
+use crate::import::records::Importer;
 use crate::pages::{Catalogue, Changes, pages};
 use crate::publisher::{CataloguePublisher, PublisherPorts};
 use crate::requests::ImportView;
@@ -19,12 +21,13 @@ const MAILBOX: usize = 64;
 
 /// Add the publisher, and return the catalogue's pages. `published` tells other processes about a new dataset version;
 /// `stores` lists the codes of the chain's stores.
-pub fn grow(host: &mut Host, published: Bell, stores: Arc<dyn Fn() -> Vec<String> + Send + Sync>) -> Grown {
+pub fn grow(host: &mut Host, published: Bell, stores: Arc<dyn Fn() -> Vec<String> + Send + Sync>) -> (Pages, Importer) {
     let bells = [host.datasets_changed.clone(), published];
     let bell = Arc::new(move || bells.iter().for_each(Bell::ring));
-    let (publisher, imports) = publisher(&mut host.tree, &host.database, &host.clock, bell);
+    let importer = importer(&mut host.tree, &host.database, &host.clock, bell);
+    let (change, imports) = (Changes::of(&importer.publisher), importer.ports.imports.subscribe());
     let (reader, data) = (host.database.reader.clone(), Arc::new(host.folder.clone()));
-    Ok(Some(pages(Catalogue { reader, change: Changes::of(&publisher), imports, data, stores })))
+    (pages(Catalogue { reader, change, imports, data, stores }), importer)
 }
 
 /// Add the publisher alone. It calls `bell` after each change. Also returns the progress of imports.
@@ -34,8 +37,23 @@ pub fn publisher(
     clock: &Clock,
     bell: Arc<dyn Fn() + Send + Sync>,
 ) -> (ChildRef<CataloguePublisher>, watch::Receiver<ImportView>) {
-    let (view, imports) = watch::channel(ImportView::default());
-    let ports = PublisherPorts { database: database.clone(), clock: clock.clone(), bell, imports: view };
-    let publisher = ChildSpec::of("catalogue/publisher", "publisher", move || CataloguePublisher::new(ports.clone()));
-    (tree.group("catalogue", Strategy::OneForOne).child(publisher.mailbox(MAILBOX, Overflow::Refuse)), imports)
+    let Importer { publisher, ports, .. } = importer(tree, database, clock, bell);
+    (publisher, ports.imports.subscribe())
+}
+
+/// Add the publisher alone, for partners' files.
+pub fn importer(tree: &mut Tree, database: &Database, clock: &Clock, bell: Arc<dyn Fn() + Send + Sync>) -> Importer {
+    let imports = watch::Sender::default();
+    let ports = PublisherPorts { database: database.clone(), clock: clock.clone(), bell, imports };
+    let own = ports.clone();
+    let spec = ChildSpec::of("catalogue/publisher", "publisher", move || CataloguePublisher::new(own.clone()));
+    let publisher = tree.group("catalogue", Strategy::OneForOne).child(spec.mailbox(MAILBOX, Overflow::Refuse));
+    Importer { ports, publisher, _node: None }
+}
+
+/// Start a publisher for a command. A node that runs on the same database notices its changes within seconds.
+pub async fn start_importer(database: &Database) -> Importer {
+    let mut tree = Tree::new("import");
+    let importer = importer(&mut tree, database, &Clock::system(), Arc::new(|| ()));
+    Importer { _node: Some(tree.start().await), ..importer }
 }

@@ -3,7 +3,7 @@
 //! Commands that only read also work while the head office runs: they see a snapshot of the book. Commands that change
 //! something need the head office to be stopped; while it runs, use its pages or its API.
 
-mod book;
+pub(crate) mod book;
 mod change;
 mod import;
 mod look;

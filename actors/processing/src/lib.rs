@@ -9,6 +9,7 @@ pub mod blocks;
 pub mod commands;
 pub mod desk;
 pub mod host;
+pub mod intake;
 pub mod keeper;
 pub mod line;
 pub mod machine;

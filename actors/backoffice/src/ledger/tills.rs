@@ -4,7 +4,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use link::document::Received;
 use messages::v1::document::{ShiftClosed, ShiftOpened};
 use messages::v1::receipt::Receipt;
 use migrations::entity::till_state::{Column, Entity, Model};
@@ -19,8 +18,7 @@ pub(super) struct Tills {
 }
 
 impl Tills {
-    pub(super) async fn load(transaction: &DatabaseTransaction, batch: &[Received]) -> Result<Tills, DbErr> {
-        let stores: BTreeSet<&str> = batch.iter().map(|received| received.origin.store.as_str()).collect();
+    pub(super) async fn load(transaction: &DatabaseTransaction, stores: BTreeSet<&str>) -> Result<Tills, DbErr> {
         let mut states = BTreeMap::new();
         for store in stores {
             for row in Entity::find().filter(Column::Store.eq(store)).all(transaction).await? {
@@ -33,6 +31,11 @@ impl Tills {
     /// The till's highest known receipt number.
     pub(super) fn last_sequence(&self, store: &str, till: i64) -> i64 {
         self.states.get(&(store.to_owned(), till)).map_or(0, |state| state.last_sequence)
+    }
+
+    /// Whether it is one of the chain's own tills: imported ones open no shifts.
+    pub(super) fn is_own(&self, store: &str, till: u32) -> bool {
+        self.states.get(&(store.to_owned(), till.into())).is_some_and(|state| state.shift > 0)
     }
 
     fn of(&mut self, store: &str, till: u32) -> &mut Model {

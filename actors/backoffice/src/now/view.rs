@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use chrono::FixedOffset;
+use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use web::rights::Stores;
 
 use super::{StoreNow, TradeNow};
@@ -82,7 +83,9 @@ impl TradeNow {
         let report = now.presence();
         let is_reported = contact == Contact::Online && report.is_some_and(|report| report.is_valid(self.at_ms));
         let links = report.map_or(&[][..], |report| &report.tills);
-        let numbers = now.tills.iter().map(|till| till.till).chain(links.iter().map(|link| i64::from(link.till)));
+        // Tills of other systems have no link, so they are never offline.
+        let own = now.tills.iter().filter(|till| till.till < i64::from(FIRST_FOREIGN_TILL.0));
+        let numbers = own.map(|till| till.till).chain(links.iter().map(|link| i64::from(link.till)));
         let till = |number: i64| {
             let link = links.iter().find(|link| i64::from(link.till) == number);
             let (contact, since_ms) = match is_reported {

@@ -13,12 +13,12 @@ use sheets::{Decimals, cell};
 use super::drafts::{Draft, percent_in};
 
 /// The open price of an item that came without a price: the till asks for one, and never sells it for nothing.
-const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];
+pub(super) const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];
 /// What Square and Loyverse write for a price that is entered at the till, and suppliers for one given on request.
 const NO_PRICE: &str = "variable|переменная|змінна|call|call for price|on request|price on request|poa|\
                         по запросу|цена по запросу|договорная|звоните|за запитом|ціна за запитом|договірна";
 /// With an ellipsis after them, this many characters make the longest valid name.
-const CUT_NAME_CHARS: usize = 255;
+pub(super) const CUT_NAME_CHARS: usize = 255;
 
 /// The kind of a note, what it is about, and the cell that caused it.
 pub(super) type Remark = (&'static str, &'static str, String);

@@ -86,7 +86,7 @@ pub(crate) async fn check(check: Check<'_>, sheet: Sheet, vat: Option<&str>) -> 
     comparison.finish().await
 }
 
-fn commonest_vat(items: Vec<Item>) -> VatRate {
+pub(super) fn commonest_vat(items: Vec<Item>) -> VatRate {
     let mut rates: Vec<VatRate> = items.iter().map(|item| item.vat).collect();
     rates.sort_unstable();
     rates.chunk_by(PartialEq::eq).max_by_key(|same| same.len()).map_or(VatRate::None, |same| same[0])

@@ -10,6 +10,7 @@ use std::time::Duration;
 use domain::mistake;
 use link::datasets;
 use runtime::actor::{Handle, Scope};
+use runtime::node::ChildRef;
 use runtime::reference::{ActorRef, SendError};
 use sheets::Sheet;
 use tokio::sync::oneshot;
@@ -110,6 +111,18 @@ impl Handle<Import> for CataloguePublisher {
         scope.spawn(job.run(work, self.preview.clone(), done));
         Ok(outcome)
     }
+}
+
+/// Apply a plan that was made elsewhere, as the import that `ports.imports` shows.
+pub(crate) async fn apply_plan(
+    ports: PublisherPorts,
+    publisher: &ChildRef<CataloguePublisher>,
+    plan: Plan,
+) -> Result<ImportView, PublishError> {
+    let view = ports.imports.borrow().clone();
+    let mut job = Job { ports, publisher: publisher.reference(), view };
+    job.apply(plan, Mapping::default()).await?;
+    Ok(job.view)
 }
 
 impl Job {

@@ -35,6 +35,7 @@ import-no-number = the row has no card or phone
 import-no-number-column = no column of cards, phones or gift cards was found: rename or map one
 import-number-twice = { $given } is already in row { $row }
 import-too-many-rows = the file has more than { $max } rows: split it
+import-one-programme = points need exactly one published programme
 import-which-programme = the file has points: give the number of their programme
 column-row = Row
 column-reason = Reason

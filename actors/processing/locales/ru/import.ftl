@@ -35,6 +35,7 @@ import-no-number = в строке нет ни карты, ни телефона
 import-no-number-column = не найден столбец карт, телефонов или подарочных карт: укажите его
 import-number-twice = { $given } уже есть в строке { $row }
 import-too-many-rows = в файле больше { $max } строк: разделите его на части
+import-one-programme = для баллов нужна ровно одна опубликованная программа
 import-which-programme = в файле есть баллы: укажите номер программы
 column-row = Строка
 column-reason = Причина

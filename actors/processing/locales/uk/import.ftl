@@ -35,6 +35,7 @@ import-no-number = у рядку немає ні картки, ні телефо
 import-no-number-column = не знайдено стовпця карток, телефонів чи подарункових карток: укажіть його
 import-number-twice = { $given } уже є в рядку { $row }
 import-too-many-rows = у файлі понад { $max } рядків: розділіть його на частини
+import-one-programme = для балів потрібна рівно одна опублікована програма
 import-which-programme = у файлі є бали: укажіть номер програми
 column-row = Рядок
 column-reason = Причина

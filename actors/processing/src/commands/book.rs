@@ -88,7 +88,7 @@ pub(super) async fn look(at: &Office) -> anyhow::Result<(Root, Now, DatabaseStor
 }
 
 /// The root as of now, or an empty one if the head office has no book file yet.
-pub(super) async fn look_or_empty(at: &Office) -> anyhow::Result<Root> {
+pub(crate) async fn look_or_empty(at: &Office) -> anyhow::Result<Root> {
     if matches!(at.location()?, Location::File(_)) && !at.folder()?.join(FILE).exists() {
         return Ok(Root::new(Policy::default()));
     }
@@ -96,7 +96,7 @@ pub(super) async fn look_or_empty(at: &Office) -> anyhow::Result<Root> {
 }
 
 /// Change the root of a head office that is not running, in one block.
-pub(super) async fn change<R, E>(at: &Office, work: impl FnOnce(&mut Root, Now) -> Result<R, E>) -> anyhow::Result<R>
+pub(crate) async fn change<R, E>(at: &Office, work: impl FnOnce(&mut Root, Now) -> Result<R, E>) -> anyhow::Result<R>
 where
     anyhow::Error: From<E>,
 {

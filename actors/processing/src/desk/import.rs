@@ -57,7 +57,7 @@ pub struct Report {
     /// The sums of opening balances, in minor units.
     pub points: i64,
     pub money: i64,
-    bad: Vec<(u64, Mistake)>,
+    pub(crate) bad: Vec<(u64, Mistake)>,
     additions: Vec<Change>,
     changes: Vec<Change>,
     /// Covers the changes that are not listed too, so that equal reports mean equal imports.
@@ -134,7 +134,7 @@ impl Report {
         Some(new)
     }
 
-    fn refuse(&mut self, row: u64, mistake: Mistake) {
+    pub(crate) fn refuse(&mut self, row: u64, mistake: Mistake) {
         self.bad_rows += 1;
         self.bad.insert(self.bad.partition_point(|(listed, _)| *listed < row), (row, mistake));
         self.bad.truncate(LISTED_MAX);

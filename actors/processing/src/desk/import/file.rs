@@ -7,9 +7,11 @@ use chrono::Datelike;
 use domain::ledger::transfer::Day;
 use domain::limits::AMOUNT_MAX;
 use domain::loyalty::phone;
+use domain::money::Money;
 use domain::tender::Wallet;
 use domain::validation::{Mistake, check_amount, is_plain};
 use domain::{mistake, require};
+use messages::v1::exchange::CustomerChange;
 use sheets::{Options, Row, Sheet, cell, excerpt};
 
 use super::Report;
@@ -48,6 +50,15 @@ pub struct Entry {
     pub(super) valid_until: Option<Day>,
 }
 
+fn balance(amount: Money) -> Result<i64, Mistake> {
+    require!(check_amount("", amount, AMOUNT_MAX).is_ok(), "", "import-bad-balance", given = amount, max = AMOUNT_MAX);
+    Ok(amount.minor())
+}
+
+fn checked_name(name: &str) -> Result<String, Mistake> {
+    name_of(name).map_err(|_| mistake!("", "refused-name", most = NAME_BYTES_MAX))
+}
+
 impl Entry {
     fn read(sheet: &Sheet, fields: &[Option<Field>], row: &Row) -> Result<Entry, Mistake> {
         row.check_width()?;
@@ -60,20 +71,50 @@ impl Entry {
                 set.map_err(|mistake| mistake.within(&sheet.header()[column], ""))?;
             }
         }
-        require!(!entry.numbers.is_empty(), "", "import-no-number");
-        let fits = entry.balances.iter().all(|(wallet, _)| (*wallet == Wallet::Gift) == entry.is_gift_card);
-        let is_personal = entry.numbers.len() > 1 || entry.credit_limit.is_some_and(|limit| limit > 0);
-        require!(fits && !(entry.is_gift_card && is_personal), "", "import-gift-mixed");
-        Ok(entry)
+        entry.checked()
+    }
+
+    /// The customer of a partner's record. A bad number or name goes to `left_out`; a bad balance refuses the record.
+    pub(crate) fn of(
+        row: u64,
+        change: CustomerChange,
+        programmes: &[u32],
+        left_out: &mut dyn FnMut(Mistake),
+    ) -> Result<Entry, Mistake> {
+        let name = change.name.map(|name| cell::single_spaced(&name)).filter(|name| !name.is_empty());
+        let mut entry = Entry {
+            row,
+            is_gift_card: change.gift_balance.is_some(),
+            name: name.and_then(|name| checked_name(&name).map_err(&mut *left_out).ok()),
+            birthday: change.birthday.map(|date| Some((date.month(), date.day()))),
+            blocked: change.blocked,
+            valid_until: change.valid_until.map(day_of),
+            ..Entry::default()
+        };
+        let cards = change.cards.into_iter().map(|card| (Field::Card, card));
+        for (field, number) in cards.chain(change.phone.map(|phone| (Field::Phone, phone))) {
+            entry.add_number(field, number.trim()).unwrap_or_else(&mut *left_out);
+        }
+        if let Some(points) = change.points.filter(|points| !points.is_zero()) {
+            require!(programmes.len() == 1, "", "import-one-programme");
+            entry.balances.push((Wallet::Points, balance(points)?));
+        }
+        if let Some(amount) = change.gift_balance {
+            entry.balances.push((Wallet::Gift, balance(amount)?));
+        }
+        entry.checked()
+    }
+
+    fn checked(self) -> Result<Entry, Mistake> {
+        require!(!self.numbers.is_empty(), "", "import-no-number");
+        let fits = self.balances.iter().all(|(wallet, _)| (*wallet == Wallet::Gift) == self.is_gift_card);
+        let is_personal = self.numbers.len() > 1 || self.credit_limit.is_some_and(|limit| limit > 0);
+        require!(fits && !(self.is_gift_card && is_personal), "", "import-gift-mixed");
+        Ok(self)
     }
 
     fn set(&mut self, field: Field, text: &str, sheet: &Sheet) -> Result<(), Mistake> {
-        let amount = || {
-            let amount = cell::money(text, sheet.decimals())?;
-            check_amount("", amount, AMOUNT_MAX)
-                .map(|()| amount.minor())
-                .map_err(|_| mistake!("", "import-bad-balance", given = amount, max = AMOUNT_MAX))
-        };
+        let amount = || balance(cell::money(text, sheet.decimals())?);
         match field {
             Field::Birthday if text.is_empty() => self.birthday = Some(None),
             Field::CreditLimit if text.is_empty() => self.credit_limit = Some(0),
@@ -87,7 +128,7 @@ impl Entry {
                     Field::Name if part.contains(&before) => part.into_owned(),
                     _ => format!("{before} {part}"),
                 };
-                self.name = Some(name_of(&name).map_err(|_| mistake!("", "refused-name", most = NAME_BYTES_MAX))?);
+                self.name = Some(checked_name(&name)?);
             }
             Field::Card | Field::Phone | Field::GiftCard => {
                 self.is_gift_card |= field == Field::GiftCard;

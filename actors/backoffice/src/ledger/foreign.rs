@@ -1,0 +1,132 @@
+//! Books the receipts of other systems' tills, once each.
+//!
+//! Their tills get numbers apart from ours. Their receipts are numbered in the order of arrival, since other systems
+//! start again every day or shift.
+
+use std::collections::HashMap;
+
+use chrono::Datelike;
+use domain::ids::TillId;
+use domain::money::Money;
+use messages::codec::to_body;
+use messages::v1::exchange::{Counts, FIRST_FOREIGN_TILL, Feed, ForeignReceipt, IntakeError, Record};
+use messages::v1::receipt::Receipt;
+use migrations::database::Database;
+use migrations::entity::receipt::{Column, Entity};
+use sea_orm::{ColumnTrait, ConnectionTrait, DbBackend, DbErr, EntityTrait, QueryFilter, QuerySelect};
+use uuid::{Uuid, Version};
+
+use super::check;
+use super::page::Page;
+use super::tills::Tills;
+
+/// Receipts of one transaction.
+const BATCH_RECEIPTS: usize = 500;
+/// Of a text that becomes part of a key.
+const KEY_BYTES_MAX: usize = 512;
+/// Keeps two importing processes from giving one number twice. The key is arbitrary.
+const LOCK: &str = "SELECT pg_advisory_xact_lock(5065495436903579649)";
+
+/// Book the new receipts of a file, or only count them.
+pub async fn take(database: &Database, feed: &mut dyn Feed, preview: bool) -> Result<Counts, IntakeError> {
+    let mut counts = Counts::default();
+    while let Some(records) = feed.next(BATCH_RECEIPTS)? {
+        let receipts = records.into_iter().filter_map(|(line, record)| match record {
+            Record::Receipt(foreign) => Some((line, *foreign)),
+            _ => None,
+        });
+        book(database, receipts.collect(), feed, preview, &mut counts).await.map_err(IntakeError::unavailable)?;
+    }
+    Ok(counts)
+}
+
+/// Till 7 becomes 1000007; one with a name gets a number from 2000000 up.
+fn till_of(workstation: &str) -> TillId {
+    let first = FIRST_FOREIGN_TILL.0;
+    let by_name = || first + Uuid::new_v5(&Uuid::nil(), workstation.as_bytes()).as_fields().0 % first;
+    TillId(first + workstation.parse().ok().filter(|number| *number < first).unwrap_or_else(by_name))
+}
+
+async fn book(
+    database: &Database,
+    receipts: Vec<(u64, ForeignReceipt)>,
+    feed: &dyn Feed,
+    preview: bool,
+    counts: &mut Counts,
+) -> Result<(), DbErr> {
+    let transaction = database.begin().await?;
+    if transaction.get_database_backend() == DbBackend::Postgres {
+        transaction.execute_unprepared(LOCK).await?;
+    }
+    let all = || receipts.iter().map(|(_, foreign)| &foreign.receipt);
+    let mut tills = Tills::load(&transaction, all().map(|receipt| receipt.store.as_str()).collect()).await?;
+    let stored = Entity::find().filter(Column::Uid.is_in(all().map(|receipt| receipt.uid.0)));
+    let totals = stored.select_only().columns([Column::Uid, Column::Total]).into_tuple().all(&transaction).await?;
+    let mut known: HashMap<Uuid, i64> = totals.into_iter().collect();
+    let mut page = Page::default();
+    for (line, mut foreign) in receipts {
+        let (uid, total) = (foreign.receipt.uid.0, foreign.receipt.total.minor());
+        let checked = match known.get(&uid) {
+            Some(booked) if *booked == total => {
+                counts.unchanged += 1;
+                continue;
+            }
+            Some(booked) => Err(format!("it is already booked with a total of {}", Money::from_minor(*booked))),
+            None => number(&mut foreign, &tills).and_then(|()| validate(&foreign.receipt, foreign.cancelled)),
+        };
+        if let Err(why) = checked {
+            counts.skipped += 1;
+            feed.oddity(line, format!("the receipt was skipped: {why}"));
+            continue;
+        }
+        counts.new += 1;
+        known.insert(uid, total);
+        let receipt = foreign.receipt;
+        if foreign.cancelled {
+            tills.number(&receipt);
+            page.cancelled(&receipt);
+        } else {
+            tills.receipt(&receipt);
+            let body = to_body(&receipt);
+            page.closed(receipt, body);
+        }
+    }
+    if preview {
+        return transaction.rollback().await;
+    }
+    page.write(&transaction).await?;
+    tills.write(&transaction).await?;
+    transaction.commit().await
+}
+
+fn number(ForeignReceipt { workstation, receipt, .. }: &mut ForeignReceipt, tills: &Tills) -> Result<(), String> {
+    let (store, till) = (receipt.store.as_str(), till_of(workstation));
+    // A store's export can overtake its link, which would then find the id taken and hold back the till's documents.
+    let has_our_id = receipt.uid.0.get_version() == Some(Version::SortRand);
+    if has_our_id && workstation.parse().is_ok_and(|own| tills.is_own(store, own)) || tills.is_own(store, till.0) {
+        return Err(format!("till {workstation} of {store} is ours, and sends its receipts itself"));
+    }
+    receipt.sequence = tills.last_sequence(store, till.0.into()).unsigned_abs() + 1;
+    receipt.till = till;
+    Ok(())
+}
+
+/// The checks of our own receipts, and what our tills never get wrong but a database would refuse.
+fn validate(receipt: &Receipt, cancelled: bool) -> Result<(), String> {
+    let of_lines = receipt.lines.iter().flat_map(|line| line.mark.iter().chain([&line.code.0]));
+    let device = receipt.fiscal.as_ref().map(|fiscal| &fiscal.device);
+    let mut keys = of_lines.chain(&receipt.customer).chain(device).chain([&receipt.operator.0]);
+    if keys.any(|key| key.len() > KEY_BYTES_MAX || key.contains('\0'))
+        || receipt.lines.iter().any(|line| line.name.contains('\0'))
+    {
+        return Err(format!("a text has a null character, or a code has more than {KEY_BYTES_MAX} bytes"));
+    }
+    if !(1970..=9999).contains(&receipt.business_day.year()) {
+        return Err(format!("its business day is {}", receipt.business_day));
+    }
+    if !receipt.lines.is_sorted_by(|a, b| a.line < b.line) {
+        return Err("its lines are not numbered in order".to_owned());
+    }
+    let sums = || if cancelled { Ok(()) } else { check::sums(receipt) };
+    check::bounds(receipt).and_then(|()| sums()).map_err(|wrong| wrong.to_string())
+}

@@ -1,0 +1,82 @@
+//! Imports the items and cashiers of a partner's file, which arrive as records instead of rows.
+//!
+//! Records become a plan of edits that the publisher applies like that of any import, with price history and undo.
+//! Unlike a person's import it skips what is wrong and goes on, and it leaves a waiting preview alone.
+
+mod cashiers;
+mod change;
+mod goods;
+mod removals;
+mod stage;
+
+use std::path::PathBuf;
+
+use domain::vat::VatRate;
+use link::datasets;
+use messages::v1::exchange::{Counts, Feed, IntakeError};
+use runtime::node::{ChildRef, Node};
+use tokio::sync::watch;
+use uuid::Uuid;
+
+use super::plan::Plan;
+use crate::publisher::imports::apply_plan;
+use crate::publisher::{CataloguePublisher, PublisherPorts};
+use crate::requests::{ImportView, PublishError, Subject};
+
+/// How a file is taken in.
+#[derive(Clone, Debug)]
+pub struct Options {
+    pub name: String,
+    /// The folder for temporary files.
+    pub scratch: PathBuf,
+    pub preview: bool,
+    pub default_vat: Option<VatRate>,
+}
+
+/// Hands records to a publisher.
+#[derive(Clone)]
+pub struct Importer {
+    pub(crate) ports: PublisherPorts,
+    pub(crate) publisher: ChildRef<CataloguePublisher>,
+    /// Keeps the publisher of a command running.
+    pub(crate) _node: Option<Node>,
+}
+
+impl Importer {
+    /// Take in the records about items, or those about cashiers.
+    pub async fn take(&self, subject: Subject, feed: &mut dyn Feed, options: &Options) -> Result<Counts, IntakeError> {
+        let done = self.import(subject, feed, options).await;
+        done.map_err(|error| error.downcast().unwrap_or_else(IntakeError::unavailable))
+    }
+
+    async fn import(&self, subject: Subject, feed: &mut dyn Feed, options: &Options) -> anyhow::Result<Counts> {
+        let (database, shown) = (&self.ports.database, self.ports.imports.borrow().clone());
+        anyhow::ensure!(options.preview || !shown.phase.is_running(), PublishError::Busy(shown.name));
+        let mut plan = Plan::new(&options.scratch, datasets::version(&database.reader, subject.dataset()).await?)?;
+        let counts = match subject {
+            Subject::Items => goods::plan(database, feed, options, &mut plan).await?,
+            Subject::Cashiers => cashiers::plan(&database.reader, feed, &mut plan).await?,
+        };
+        if options.preview {
+            return Ok(counts);
+        }
+        let id = Uuid::now_v7().to_string();
+        let view = ImportView { id, subject, name: options.name.clone(), ..ImportView::default() };
+        let (imports, mut progress) = watch::channel(view);
+        let applying = apply_plan(PublisherPorts { imports, ..self.ports.clone() }, &self.publisher, plan);
+        let showing = async {
+            let mut shown = 0;
+            while progress.changed().await.is_ok() {
+                let written = progress.borrow().changed;
+                feed.advance(written - std::mem::replace(&mut shown, written));
+            }
+        };
+        for note in tokio::join!(applying, showing).0?.notes {
+            feed.oddity(0, format!("{}: {}", note.said(&crate::invalid::english()), note.examples.join(", ")));
+        }
+        if subject == Subject::Items && counts.new > 0 {
+            goods::forget_published(database).await?;
+        }
+        Ok(counts)
+    }
+}

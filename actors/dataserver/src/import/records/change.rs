@@ -1,0 +1,124 @@
+//! Applies one record to one item. A bad value costs only its field.
+
+use domain::barcode;
+use domain::ids::ItemCode;
+use domain::item::{self, GROUP_CHARS_MAX, Item};
+use domain::money::{Money, Price};
+use domain::quantity::Quantity;
+use domain::rounding;
+use domain::validation::Mistake;
+use domain::vat::VatRate;
+use messages::v1::exchange::ItemChange;
+use rust_decimal::Decimal;
+use sheets::cell::single_spaced;
+
+use crate::import::fields::{CUT_NAME_CHARS, UNPRICED};
+use crate::invalid::Invalid;
+
+/// Stands in for a name that has not come yet. No name from a file has two spaces in a row.
+const NO_NAME: &str = "no  name";
+
+/// A new item, or a new variant of `product`.
+pub(super) fn blank(code: &str, vat: VatRate, product: Option<Item>) -> Item {
+    let plain = Item::new(ItemCode(code.to_owned()), NO_NAME.to_owned(), Money::ZERO, vat);
+    let Some(product) = product else { return plain };
+    let Item { code, price, barcodes, plu, past_prices, deposit, .. } = plain;
+    Item { code, price, barcodes, plu, past_prices, deposit, ..product }
+}
+
+pub(super) fn has_name(item: &Item) -> bool {
+    item.name != NO_NAME
+}
+
+pub(super) fn can_be_sold(item: &Item) -> bool {
+    has_name(item) && (!item.price.is_zero() || item.open_price.is_some())
+}
+
+fn with_vat(net: Price, rate: VatRate) -> Price {
+    let VatRate::Percent { hundredths } = rate else { return net };
+    rounding::to_money(net.to_decimal() * Decimal::new(10_000 + i64::from(hundredths), 4)).into()
+}
+
+/// An item that stays valid, and where to say what was left out.
+struct Editor<'a> {
+    item: &'a mut Item,
+    odd: &'a dyn Fn(String),
+}
+
+/// Returns the barcodes that the record gives, as the item spells them.
+pub(super) fn apply(item: &mut Item, change: ItemChange, odd: &dyn Fn(String)) -> Vec<String> {
+    let mut editor = Editor { item, odd };
+    let text = |text: String| Some(single_spaced(&text)).filter(|text| !text.is_empty());
+    let mut name = change.name.and_then(text);
+    if let Some(name) = name.as_mut().filter(|name| name.chars().count() > CUT_NAME_CHARS + 1) {
+        *name = format!("{name:.CUT_NAME_CHARS$}…");
+        odd(format!("item {}: the name is too long and was shortened", change.code));
+    }
+    editor.set(|item| &mut item.name, name);
+    editor.set(|item| &mut item.vat, change.vat);
+    editor.set(|item| &mut item.unit, change.unit);
+    editor.set(|item| &mut item.group, change.group.map(|group| text(format!("{group:.GROUP_CHARS_MAX$}"))));
+    editor.set(|item| &mut item.plu, change.plu.map(|plu| (plu > 0).then_some(plu)));
+    editor.set(|item| &mut item.marked, change.marked);
+    editor.set(|item| &mut item.min_age, change.min_age.map(|years| (years > 0).then_some(years)));
+    editor.set(|item| &mut item.discountable, change.discountable);
+    editor.set(|item| &mut item.tare, change.tare.map(|tare| (tare != Quantity::ZERO).then_some(tare)));
+    editor.set(|item| &mut item.shelf_life_days, change.shelf_life_days.map(|days| (days > 0).then_some(days)));
+    editor.set(|item| &mut item.ingredients, change.ingredients.map(text));
+    if change.price_withdrawn {
+        (editor.item.price, editor.item.open_price) = (Price::ZERO, None);
+    }
+    let added_vat = if change.price_excludes_vat { editor.item.vat } else { VatRate::None };
+    editor.price(change.price.map(|price| with_vat(price, added_vat)), change.open_price);
+
+    if change.barcodes.is_some() {
+        editor.item.barcodes.clear();
+    }
+    for key in change.remove_barcodes.iter().map(|text| barcode::key(text.trim())) {
+        editor.item.barcodes.retain(|own| barcode::key(own) != key);
+    }
+    let given = change.barcodes.iter().flatten().chain(&change.add_barcodes).map(|text| text.trim());
+    given.filter(|text| !text.is_empty()).filter_map(|text| editor.barcode(text)).collect()
+}
+
+impl Editor<'_> {
+    fn left_out(&self, mistake: Mistake) {
+        (self.odd)(format!("{}; the value was left out", Invalid::Item(self.item.code.clone(), mistake)));
+    }
+
+    fn set<T: PartialEq>(&mut self, field: fn(&mut Item) -> &mut T, value: Option<T>) {
+        let Some(value) = value.filter(|value| value != field(self.item)) else { return };
+        let old = std::mem::replace(field(self.item), value);
+        if let Err(mistake) = item::check(self.item) {
+            *field(self.item) = old;
+            self.left_out(mistake);
+        }
+    }
+
+    fn price(&mut self, price: Option<Price>, is_open: Option<bool>) {
+        let Item { price: old, open_price: range, .. } = *self.item;
+        let was_unpriced = old.is_zero() && range == Some(UNPRICED);
+        self.set(|item| &mut item.price, price.filter(|price| !price.is_zero()));
+        match is_open.or(was_unpriced.then_some(false)) {
+            Some(true) => self.set(|item| &mut item.open_price, Some(range.or(Some(UNPRICED)))),
+            Some(false) if !self.item.price.is_zero() => self.item.open_price = None,
+            _ => {}
+        }
+        if price == Some(Price::ZERO) && self.item.open_price.is_none() {
+            let outcome = if old.is_zero() { "it waits for a price".to_owned() } else { format!("{old} is kept") };
+            (self.odd)(format!("item {}: the price is zero; {outcome}", self.item.code));
+        }
+    }
+
+    fn barcode(&mut self, text: &str) -> Option<String> {
+        let key = barcode::key(text);
+        if let Some(own) = self.item.barcodes.iter().find(|own| barcode::key(own) == key) {
+            return Some(own.clone());
+        }
+        self.item.barcodes.push(text.to_owned());
+        let Err(mistake) = item::check(self.item) else { return Some(text.to_owned()) };
+        self.item.barcodes.pop();
+        self.left_out(mistake);
+        None
+    }
+}

@@ -1,0 +1,321 @@
+//! Plans the changes to items: merges the records of each item, then compares the result with the catalogue.
+
+use std::collections::HashMap;
+
+use domain::barcode;
+use domain::ids::ItemCode;
+use domain::item::{GROUP_CHARS_MAX, Item, check_code};
+use domain::vat::VatRate;
+use messages::codec::{from_body, to_body};
+use messages::v1::catalogue::ITEMS;
+use messages::v1::exchange::{Counts, Feed, IntakeError, ItemChange, Oddity, Record};
+use migrations::database::Database;
+use sea_orm::DbErr;
+
+use super::removals::{REMOVALS_MAX, Removals};
+use super::stage::{Page, Stage, Staged};
+use super::{Options, change};
+use crate::browse::Scan;
+use crate::import::drafts::code_from;
+use crate::import::items::commonest_vat;
+use crate::import::plan::{Edit, Plan};
+use crate::import::{BLOCK_ROWS, hash};
+use crate::rows;
+
+/// Datasets that no link carries: items that lack a name or a price, and the names of partners' groups by their ids.
+const WAITING: &str = "waiting_items";
+const GROUPS: &str = "partner_groups";
+/// Groups of one file, which are held in memory.
+const GROUPS_MAX: usize = 100_000;
+/// The first so many new barcodes of a file are checked for clashes with other items.
+const WATCHED_BARCODES_MAX: usize = 200_000;
+
+struct Goods<'a> {
+    database: &'a Database,
+    feed: &'a mut dyn Feed,
+    options: &'a Options,
+    stage: Stage,
+    /// For new items without a rate.
+    vat: VatRate,
+    /// The first line and the count of the items that got `vat`.
+    assumed_vat: Option<(u64, u64)>,
+    groups: HashMap<String, String>,
+    removals: Removals,
+    /// Of the current record, as in [`Staged`].
+    position: u64,
+    /// Of the last records that left an item on sale, and that gave a barcode.
+    sold_at: u64,
+    barcode_at: u64,
+    /// The line and the hash of the item's code, by the hash of a barcode that is new to the item.
+    new_barcodes: HashMap<u64, (u64, u64)>,
+    counts: Counts,
+}
+
+/// Fill the plan. Items that cannot be sold yet are stored at once, unless this is a preview.
+pub(super) async fn plan(
+    database: &Database,
+    feed: &mut dyn Feed,
+    options: &Options,
+    plan: &mut Plan,
+) -> anyhow::Result<Counts> {
+    let sample = Scan::default().next(&database.reader).await?.unwrap_or_default();
+    let mut goods = Goods {
+        database,
+        feed,
+        options,
+        stage: Stage::new().await?,
+        vat: options.default_vat.unwrap_or_else(|| commonest_vat(sample)),
+        assumed_vat: None,
+        groups: HashMap::new(),
+        removals: Removals::default(),
+        position: 0,
+        sold_at: 0,
+        barcode_at: 0,
+        new_barcodes: HashMap::new(),
+        counts: Counts::default(),
+    };
+    while let Some(records) = goods.feed.next(BLOCK_ROWS)? {
+        goods.merge(records).await?;
+    }
+    goods.review();
+    goods.compare_all(plan).await?;
+    Ok(goods.counts)
+}
+
+/// Drop the waiting items that are on sale now. Until then the catalogue's rows hide them.
+pub(super) async fn forget_published(database: &Database) -> Result<(), DbErr> {
+    let mut scan = Scan::default();
+    while let Some(page) = scan.next_rows(&database.reader, WAITING).await? {
+        let published = rows::live(&database.reader, ITEMS, page.iter().map(|row| row.key.as_str())).await?;
+        rows::delete(&database.writer, WAITING, published.into_keys().collect()).await?;
+    }
+    Ok(())
+}
+
+fn stored(dataset: &str, body: Vec<u8>) -> anyhow::Result<Staged> {
+    let (item, was_waiting) = (Some(from_body(&body)?), dataset == WAITING);
+    Ok(Staged { item, was_waiting, before: (!was_waiting).then(|| body.into()), ..Staged::default() })
+}
+
+/// Bring the codes and ids of a record into the form in which they are stored. False if one cannot be stored.
+fn tidy(record: &mut Record) -> bool {
+    let tidy = |code: &mut String| {
+        let is_valid = |code: &String| check_code("", &ItemCode(code.clone())).is_ok();
+        if !is_valid(code) {
+            *code = code_from(code);
+        }
+        is_valid(code)
+    };
+    match record {
+        Record::Item(change) => {
+            change.variant_of.take_if(|code| !tidy(code));
+            change.group_id.take_if(|id| !tidy(id));
+            tidy(&mut change.code)
+        }
+        Record::RemoveItem { code } | Record::Group { id: code, .. } => tidy(code),
+        _ => true,
+    }
+}
+
+impl Goods<'_> {
+    /// The items that the records name, as they stand. Also loads their groups.
+    async fn load(&mut self, records: &[(u64, Record)]) -> anyhow::Result<Page> {
+        let (db, mut codes, mut groups) = (&self.database.reader, Vec::new(), Vec::new());
+        for (_, record) in records {
+            match record {
+                Record::Item(change) => {
+                    codes.extend(change.variant_of.as_deref().into_iter().chain([change.code.as_str()]));
+                    groups.extend(change.group_id.as_deref().filter(|id| !self.groups.contains_key(*id)));
+                }
+                Record::RemoveItem { code } => codes.push(code),
+                _ => {}
+            }
+        }
+        for (id, name) in rows::live(db, GROUPS, groups.into_iter()).await? {
+            self.groups.insert(id, String::from_utf8(name)?);
+        }
+        let mut page = self.stage.get(&codes).await?;
+        for dataset in [ITEMS, WAITING] {
+            codes.retain(|code| !page.contains_key(*code));
+            for (code, body) in rows::live(db, dataset, codes.iter().copied()).await? {
+                page.insert(code, stored(dataset, body)?);
+            }
+        }
+        Ok(page)
+    }
+
+    async fn merge(&mut self, mut records: Vec<(u64, Record)>) -> anyhow::Result<()> {
+        for (line, _) in records.extract_if(.., |(_, record)| !tidy(record)) {
+            self.feed.oddity(line, "the code is empty or has control characters; skipped".to_owned());
+            self.counts.skipped += 1;
+        }
+        let mut page = self.load(&records).await?;
+        for (line, record) in records {
+            self.position += 1;
+            match record {
+                Record::Item(change) => self.change(&mut page, line, *change),
+                Record::RemoveItem { code } => page.entry(code).or_default().item = None,
+                Record::RemoveVariants { prefix } => self.removals.prefix(&prefix, self.position),
+                Record::RemoveBarcode { barcode } => self.removals.barcode(&barcode, self.position),
+                Record::ReplaceItems => self.removals.all_items = self.position,
+                Record::ReplaceBarcodes => self.removals.all_barcodes = self.position,
+                Record::Group { id, name } => drop(self.groups.insert(id, format!("{name:.GROUP_CHARS_MAX$}"))),
+                _ => {}
+            }
+            if self.groups.len() > GROUPS_MAX || self.removals.count() > REMOVALS_MAX {
+                let why = format!("a file may have {GROUPS_MAX} groups and remove {REMOVALS_MAX} barcodes at most");
+                return Err(IntakeError::Refused(Oddity::new(line, why)).into());
+            }
+        }
+        Ok(self.stage.put(page).await?)
+    }
+
+    fn change(&mut self, page: &mut Page, line: u64, mut change: ItemChange) {
+        let (code, odd) = (change.code.clone(), |reason| self.feed.oddity(line, reason));
+        let product = change.variant_of.as_ref().and_then(|code| page.get_mut(code)).and_then(|product| {
+            product.named_at = self.position;
+            product.item.clone()
+        });
+        let staged = page.entry(code.clone()).or_default();
+        (staged.line, staged.named_at) = (line, self.position);
+        if !staged.item.as_ref().is_some_and(change::has_name) {
+            change.name = change.name.or(change.default_name.take());
+        }
+        if staged.item.is_none() && product.is_none() {
+            if change == (ItemChange { remove_barcodes: change.remove_barcodes.clone(), ..ItemChange::of(&code) }) {
+                return;
+            }
+            if change.vat.or(self.options.default_vat).is_none() {
+                if change.price_excludes_vat && change.price.take().is_some() {
+                    odd(format!("item {code}: the price excludes VAT and the rate is unknown; it waits for a price"));
+                }
+                if change.name.is_some() {
+                    self.assumed_vat.get_or_insert((line, 0)).1 += 1;
+                }
+            }
+        }
+        if let (None, Some(id)) = (&change.group, &change.group_id) {
+            change.group = self.groups.get(id).cloned();
+            if change.group.is_none() {
+                odd(format!("item {code}: the group {id} is unknown; the value was left out"));
+            }
+        }
+        if let Some(product) = product.as_ref().filter(|product| change::has_name(product)) {
+            change.vat.get_or_insert(product.vat);
+            change.unit.get_or_insert(product.unit);
+            change.group = change.group.or_else(|| product.group.clone());
+        }
+        let item = staged.item.get_or_insert_with(|| change::blank(&code, self.vat, product));
+        let had = item.barcodes.clone();
+        for text in change::apply(item, change, &odd) {
+            if !had.contains(&text) && self.new_barcodes.len() < WATCHED_BARCODES_MAX {
+                self.new_barcodes.insert(hash(barcode::key(&text)), (line, hash(&code)));
+            }
+            staged.given_at.insert(text, self.position);
+            self.barcode_at = self.position;
+        }
+        staged.given_at.retain(|text, _| item.barcodes.contains(text));
+        if change::can_be_sold(item) {
+            self.sold_at = self.position;
+        }
+    }
+
+    /// Report what only the whole file shows, and call off a replacement by nothing.
+    fn review(&mut self) {
+        if let Some((line, count)) = self.assumed_vat {
+            let rate = self.vat;
+            self.feed.oddity(line, format!("new items without a VAT rate ({count}) get VAT {rate}: see default_vat"));
+        }
+        let Removals { all_items, all_barcodes, .. } = &mut self.removals;
+        let replacements = [(all_items, self.sold_at, "items"), (all_barcodes, self.barcode_at, "barcodes")];
+        for (removed_at, given_at, what) in replacements {
+            if *removed_at > given_at {
+                *removed_at = 0;
+                self.feed.oddity(0, format!("the file removes all {what} and brings none to sell; they are kept"));
+            }
+        }
+    }
+
+    /// The file's own items come first, so that the tills get the new ones before they lose the others.
+    async fn compare_all(&mut self, plan: &mut Plan) -> anyhow::Result<()> {
+        let mut page = self.stage.after("").await?;
+        while let Some(last) = page.keys().next_back().cloned() {
+            self.feed.advance(page.len() as u64);
+            self.compare(page, plan).await?;
+            page = self.stage.after(&last).await?;
+        }
+        let affects_others = self.removals.count() > 0 || !self.new_barcodes.is_empty();
+        for dataset in [ITEMS, WAITING].into_iter().filter(|_| affects_others) {
+            let mut scan = Scan::default();
+            while let Some(rows) = scan.next_rows(&self.database.reader, dataset).await? {
+                let named = self.stage.get(&rows.iter().map(|row| row.key.as_str()).collect::<Vec<_>>()).await?;
+                let others = rows.into_iter().filter(|row| !named.contains_key(&row.key));
+                let page = others.map(|row| Ok((row.key, stored(dataset, row.body)?)));
+                self.compare(page.collect::<anyhow::Result<_>>()?, plan).await?;
+            }
+        }
+        let groups = self.groups.drain().map(|(id, name)| (id, name.into_bytes())).collect::<Vec<_>>();
+        for some in groups.chunks(BLOCK_ROWS) {
+            self.store(GROUPS, some.to_vec(), Vec::new()).await?;
+        }
+        Ok(())
+    }
+
+    async fn compare(&mut self, page: Page, plan: &mut Plan) -> anyhow::Result<()> {
+        let (mut edits, mut waiting, mut dropped) = (Vec::new(), Vec::new(), Vec::new());
+        for (code, mut staged) in page {
+            self.removals.apply(&code, &mut staged);
+            let Staged { before, item, line, was_waiting, .. } = staged;
+            let in_file = u64::from(line > 0);
+            for text in item.iter().flat_map(|item| &item.barcodes) {
+                let given = self.new_barcodes.get(&hash(barcode::key(text)));
+                if let Some((line, _)) = given.filter(|(_, holder)| *holder != hash(&code)) {
+                    self.feed.oddity(*line, format!("item {code} has the barcode {text} too; both keep it"));
+                }
+            }
+            let old: Option<Item> = before.as_deref().map(from_body).transpose()?;
+            let was_free = old.as_ref().is_some_and(|old| !change::can_be_sold(old));
+            let after = match item {
+                Some(_) if item == old => {
+                    self.counts.unchanged += in_file;
+                    continue;
+                }
+                // An item that somebody published as free of charge stays on sale.
+                Some(item) if change::can_be_sold(&item) || was_free && change::has_name(&item) => {
+                    Some(to_body(&item).into())
+                }
+                Some(item) => {
+                    if line > 0 && !change::has_name(&item) {
+                        self.feed.oddity(line, format!("item {code} is not in the catalogue; it waits for a name"));
+                    }
+                    self.counts.waiting += in_file;
+                    waiting.push((code.clone(), to_body(&item)));
+                    None
+                }
+                None => {
+                    dropped.extend(was_waiting.then(|| code.clone()));
+                    None
+                }
+            };
+            match (&before, &after) {
+                (None, None) => continue,
+                (None, Some(_)) => self.counts.new += 1,
+                (Some(_), Some(_)) => self.counts.changed += 1,
+                (Some(_), None) => self.counts.removed += 1,
+            }
+            edits.push(Edit { key: code, before, after });
+        }
+        plan.push(&edits)?;
+        Ok(self.store(WAITING, waiting, dropped).await?)
+    }
+
+    async fn store(&self, dataset: &'static str, put: Vec<(String, Vec<u8>)>, gone: Vec<String>) -> Result<(), DbErr> {
+        if self.options.preview || put.len() + gone.len() == 0 {
+            return Ok(());
+        }
+        let transaction = self.database.begin().await?;
+        rows::put(&transaction, dataset, put).await?;
+        rows::delete(&transaction, dataset, gone).await?;
+        transaction.commit().await
+    }
+}

@@ -1,0 +1,75 @@
+//! The items of a file while its records are merged, in a temporary database, since they need not fit in memory.
+
+use std::collections::{BTreeMap, HashMap};
+
+use bytes::Bytes;
+use domain::item::Item;
+use messages::codec::{from_body, to_body};
+use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbBackend, DbErr, Statement, Value};
+use serde::{Deserialize, Serialize};
+
+use crate::import::BLOCK_ROWS;
+
+/// An item as the records so far leave it. A position is the number of a record in the file; 0 is before the file.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(super) struct Staged {
+    /// The published row.
+    pub(super) before: Option<Bytes>,
+    pub(super) was_waiting: bool,
+    /// `None` if it is unknown or removed.
+    pub(super) item: Option<Item>,
+    /// The line and position of the last record that names it.
+    pub(super) line: u64,
+    pub(super) named_at: u64,
+    /// The position at which the file last gave it each barcode.
+    pub(super) given_at: HashMap<String, u64>,
+}
+
+/// By code.
+pub(super) type Page = BTreeMap<String, Staged>;
+
+pub(super) struct Stage(DatabaseConnection);
+
+impl Stage {
+    pub(super) async fn new() -> Result<Stage, DbErr> {
+        let mut options = ConnectOptions::new("sqlite://stage?mode=rwc");
+        options.max_connections(1).test_before_acquire(false).idle_timeout(None).max_lifetime(None).sqlx_logging(false);
+        // SQLite deletes a database without a name when it is closed, or when the process dies.
+        options.map_sqlx_sqlite_opts(|sqlite| {
+            sqlite.filename("").statement_cache_capacity(4).pragma("journal_mode", "OFF")
+        });
+        let db = sea_orm::Database::connect(options).await?;
+        db.execute_unprepared("CREATE TABLE staged (code TEXT PRIMARY KEY, body BLOB NOT NULL)").await?;
+        Ok(Stage(db))
+    }
+
+    async fn select(&self, clause: &str, values: Vec<Value>) -> anyhow::Result<Page> {
+        let sql = format!("SELECT code, body FROM staged WHERE {clause}");
+        let mut page = Page::new();
+        for row in self.0.query_all_raw(Statement::from_sql_and_values(DbBackend::Sqlite, sql, values)).await? {
+            let (code, body): (String, Vec<u8>) = row.try_get_many_by_index()?;
+            page.insert(code, from_body(&body)?);
+        }
+        Ok(page)
+    }
+
+    /// Those of up to a few thousand codes that are staged.
+    pub(super) async fn get(&self, codes: &[&str]) -> anyhow::Result<Page> {
+        let clause = format!("code IN ({})", vec!["?"; codes.len()].join(","));
+        self.select(&clause, codes.iter().map(|code| (*code).into()).collect()).await
+    }
+
+    pub(super) async fn after(&self, code: &str) -> anyhow::Result<Page> {
+        self.select(&format!("code > ? ORDER BY code LIMIT {BLOCK_ROWS}"), vec![code.into()]).await
+    }
+
+    pub(super) async fn put(&self, page: Page) -> Result<(), DbErr> {
+        if page.is_empty() {
+            return Ok(());
+        }
+        let sql = format!("REPLACE INTO staged VALUES {}", vec!["(?,?)"; page.len()].join(","));
+        let values = page.into_iter().flat_map(|(code, staged)| [code.into(), to_body(&staged).into()]);
+        let statement = Statement::from_sql_and_values(DbBackend::Sqlite, sql, values);
+        self.0.execute_raw(statement).await.map(drop)
+    }
+}

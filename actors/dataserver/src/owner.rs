@@ -1,0 +1,183 @@
+//! Who maintains the items of a store: the head office, or the store's own back-office.
+//!
+//! Tills and scales follow the version of the store's items, which must never go back. So a store that has once owned
+//! its items assigns their versions for good. It receives those of the head office into a mirror, and copies them from
+//! there while the head office is the owner.
+
+use std::sync::Arc;
+
+use futures_util::future::BoxFuture;
+use link::datasets::digest::{Buckets, Mended, Sums};
+use link::datasets::table::TableDatasets;
+use link::datasets::{self, At, Change, DatasetSink};
+use messages::v1::catalogue::ITEMS;
+use migrations::database::Database;
+use migrations::entity::dataset_head;
+use program::settings::Sections;
+use sea_orm::{ConnectionTrait, DbErr, EntityTrait};
+use serde::Deserialize;
+use tokio::sync::Mutex;
+
+use crate::browse::Scan;
+use crate::rows;
+
+/// The head office's items, with its versions.
+const MIRROR: &str = "head_office_items";
+/// A dataset without rows. It exists while the store's items may differ from the mirror.
+const DIVERGED: &str = "own_items";
+
+/// The section `[catalogue]` of a store's settings.
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct CatalogueSettings {
+    pub owner: Owner,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Owner {
+    #[default]
+    HeadOffice,
+    Store,
+}
+
+impl Owner {
+    pub fn of(sections: &Sections) -> Owner {
+        sections.get::<CatalogueSettings>().map(|settings| settings.owner).unwrap_or_default()
+    }
+}
+
+/// Where a store server keeps the datasets of the head office.
+#[derive(Debug)]
+pub struct StoreDatasets {
+    database: Database,
+    tables: Arc<TableDatasets>,
+    owner: Owner,
+    has_mirror: bool,
+    /// Keeps a full copy from overwriting a newer change.
+    copying: Mutex<()>,
+}
+
+async fn exists(db: &impl ConnectionTrait, dataset: &str) -> Result<bool, DbErr> {
+    Ok(dataset_head::Entity::find_by_id(dataset.to_owned()).one(db).await?.is_some())
+}
+
+/// Whether the store server was started as the owner of its items, so that they may be written.
+pub async fn is_taken_over(database: &Database) -> Result<bool, DbErr> {
+    exists(&database.reader, DIVERGED).await
+}
+
+async fn take_over(database: &Database) -> Result<(), DbErr> {
+    let transaction = database.begin().await?;
+    if !exists(&transaction, MIRROR).await? {
+        let copy = format!(
+            "INSERT INTO dataset_row (dataset, key, version, deleted, body) \
+             SELECT '{MIRROR}', key, version, deleted, body FROM dataset_row WHERE dataset = '{ITEMS}'"
+        );
+        transaction.execute_unprepared(&copy).await?;
+    }
+    let version = datasets::version(&transaction, ITEMS).await?;
+    let heads = format!(
+        "INSERT INTO dataset_head (dataset, version) VALUES ('{MIRROR}', {version}), ('{DIVERGED}', 0) \
+         ON CONFLICT DO NOTHING"
+    );
+    transaction.execute_unprepared(&heads).await?;
+    transaction.commit().await
+}
+
+impl StoreDatasets {
+    /// Carries out a change of the owner. If that is interrupted, the next start completes it.
+    pub async fn open(database: &Database, tables: Arc<TableDatasets>, owner: Owner) -> Result<StoreDatasets, DbErr> {
+        if owner == Owner::Store {
+            take_over(database).await?;
+        }
+        let has_mirror = exists(&database.reader, MIRROR).await?;
+        let datasets =
+            StoreDatasets { database: database.clone(), tables, owner, has_mirror, copying: Mutex::default() };
+        if datasets.copies(ITEMS) && is_taken_over(database).await? {
+            datasets.copy_all().await?;
+        }
+        Ok(datasets)
+    }
+
+    /// The datasets whose versions the store assigns.
+    pub fn own_datasets(&self) -> &'static [&'static str] {
+        if self.has_mirror { &[ITEMS] } else { &[] }
+    }
+
+    fn stored_as(&self, dataset: &'static str) -> &'static str {
+        if self.has_mirror && dataset == ITEMS { MIRROR } else { dataset }
+    }
+
+    fn copies(&self, dataset: &'static str) -> bool {
+        self.stored_as(dataset) == MIRROR && self.owner == Owner::HeadOffice
+    }
+
+    async fn write(&self, put: Vec<(String, Vec<u8>)>, remove: Vec<String>) -> Result<(), DbErr> {
+        let transaction = self.database.begin().await?;
+        rows::put(&transaction, ITEMS, put).await?;
+        rows::remove(&transaction, ITEMS, remove).await?;
+        transaction.commit().await
+    }
+
+    /// Make the items equal to the mirror, unless that would leave the tills with nothing to sell.
+    async fn copy_all(&self) -> Result<(), DbErr> {
+        let db = &self.database.reader;
+        if rows::count(db, MIRROR).await? == 0 {
+            tracing::warn!("the head office has no items: the store keeps its own");
+            return Ok(());
+        }
+        let mut scan = Scan::default();
+        while let Some(page) = scan.next_rows(db, MIRROR).await? {
+            self.write(page.into_iter().map(|row| (row.key, row.body)).collect(), Vec::new()).await?;
+        }
+        let mut scan = Scan::default();
+        while let Some(page) = scan.next_rows(db, ITEMS).await? {
+            let known = rows::live(db, MIRROR, page.iter().map(|row| row.key.as_str())).await?;
+            let others = page.into_iter().map(|row| row.key).filter(|key| !known.contains_key(key));
+            self.write(Vec::new(), others.collect()).await?;
+        }
+        dataset_head::Entity::delete_by_id(DIVERGED.to_owned()).exec(&self.database.writer).await.map(drop)
+    }
+}
+
+impl DatasetSink for StoreDatasets {
+    fn version(&self, dataset: &'static str) -> BoxFuture<'_, Result<u64, DbErr>> {
+        self.tables.version(self.stored_as(dataset))
+    }
+
+    fn keep<'a>(&'a self, dataset: &'static str, changes: Vec<Change>, upto: u64) -> BoxFuture<'a, Result<(), DbErr>> {
+        Box::pin(async move {
+            let _alone = self.copying.lock().await;
+            // The mirror comes last: until its version moves, the head office sends these changes again.
+            if self.copies(dataset) {
+                let newest = datasets::newest_of_each_key(changes.clone());
+                let (gone, live): (Vec<_>, Vec<_>) = newest.into_iter().partition(|row| row.deleted);
+                let put = live.into_iter().map(|row| (row.key, row.body)).collect();
+                self.write(put, gone.into_iter().map(|row| row.key).collect()).await?;
+            }
+            self.tables.keep(self.stored_as(dataset), changes, upto).await
+        })
+    }
+
+    fn own_digest(&self, dataset: &'static str) -> BoxFuture<'_, Result<Option<At<Sums>>, DbErr>> {
+        Box::pin(async move {
+            // A digest is asked for every night and after each repair, so repairs of the mirror reach the tills too.
+            if self.copies(dataset) {
+                let _alone = self.copying.lock().await;
+                self.copy_all().await?;
+            }
+            self.tables.own_digest(self.stored_as(dataset)).await
+        })
+    }
+
+    fn mend(
+        &self,
+        dataset: &'static str,
+        version: u64,
+        buckets: Buckets,
+        rows: Vec<Change>,
+    ) -> BoxFuture<'_, Result<Option<Mended>, DbErr>> {
+        self.tables.mend(self.stored_as(dataset), version, buckets, rows)
+    }
+}
