@@ -1,0 +1,94 @@
+//! Licensing as a feature of the head office: answers the stores' check-ins, and keeps trusted time and the banner
+//! current. While it is down, stores work with the seats they have.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use link::apply::{Peer, PeerRole};
+use link::requests::{Answer, LICENCE_CHECK_IN};
+use messages::codec::{from_body, to_body};
+use program::feature::{Feature, Grown, Host};
+use runtime::chore::Chore;
+use runtime::spec::Strategy;
+use tokio::sync::{OnceCell, Semaphore, watch};
+
+use crate::check_in::CheckIn;
+use crate::commands::Command;
+use crate::grace::Trouble;
+use crate::pool::Pool;
+use crate::registry::{Registry, RegistryError};
+
+/// How soon the banner follows a change by a command or by another process.
+const REFRESH_EVERY: Duration = Duration::from_secs(2);
+/// More check-ins at once are refused, and their stores try again.
+const CHECK_INS_MAX: usize = 512;
+
+pub fn feature<N>() -> Feature<N> {
+    Feature::new(|host, _| grow(host)).commands::<Command>()
+}
+
+fn grow(host: &mut Host) -> Grown {
+    let registry = Registry::new(host.database.clone(), host.clock.clone());
+    let authority = Authority { registry, trouble: watch::Sender::default(), started: Arc::default() };
+    let (next, room) = (host.answer.clone(), Semaphore::new(CHECK_INS_MAX));
+    host.answer = Arc::new(CheckIns { authority: authority.clone(), next, room });
+    let pages = crate::pages::pages(authority.clone());
+    let refresh = async move || authority.refresh().await;
+    host.tree.group("licence", Strategy::OneForOne);
+    host.tree.child(Chore::spec("licence/authority", Duration::ZERO, REFRESH_EVERY, refresh).kind("licence_authority"));
+    Ok(Some(pages))
+}
+
+#[derive(Clone)]
+pub(crate) struct Authority {
+    registry: Registry,
+    pub(crate) trouble: watch::Sender<Option<Trouble>>,
+    started: Arc<OnceCell<()>>,
+}
+
+impl Authority {
+    /// The registry, once it has recorded this process's start.
+    pub(crate) async fn registry(&self) -> Result<&Registry, RegistryError> {
+        self.started.get_or_try_init(|| self.registry.start()).await?;
+        Ok(&self.registry)
+    }
+
+    pub(crate) async fn refresh(&self) -> Result<Pool, RegistryError> {
+        let pool = self.registry().await?.keep_alive().await?;
+        let trouble = pool.trouble();
+        if self.trouble.send_replace(trouble) != trouble
+            && let Some(Trouble { reason, days_left, .. }) = trouble
+        {
+            tracing::warn!(%reason, days_left, "the licence needs attention");
+        }
+        Ok(pool)
+    }
+}
+
+struct CheckIns {
+    authority: Authority,
+    next: Arc<dyn Answer>,
+    room: Semaphore,
+}
+
+impl CheckIns {
+    async fn check_in(&self, from: &Peer, body: Vec<u8>) -> anyhow::Result<Vec<u8>> {
+        anyhow::ensure!(from.role == PeerRole::Store, "only stores check in");
+        let _place = self.room.try_acquire().context("too many stores are checking in: try again")?;
+        let (store, report) = (from.name.parse()?, from_body::<CheckIn>(&body)?);
+        anyhow::ensure!(report.is_within_limits(), "the check-in lists too many seats or machines");
+        Ok(to_body(&self.authority.registry().await?.check_in(&store, &report).await?))
+    }
+}
+
+impl Answer for CheckIns {
+    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        match type_id {
+            LICENCE_CHECK_IN => self.check_in(from, body).map(|done| done.map_err(|error| error.to_string())).boxed(),
+            _ => self.next.answer(from, type_id, body),
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! What a store and the head office tell each other: the bodies of [`link::requests::LICENCE_CHECK_IN`].
+
+use domain::ids::TillId;
+use serde::{Deserialize, Serialize};
+
+use crate::documents::{Allotment, Licence, Release, Seats};
+use crate::keys::PublicKey;
+use crate::signed::Signed;
+
+/// Per store.
+pub const MACHINES_MAX: usize = 1_000;
+const PRODUCTS_MAX: usize = 16;
+/// For names of machines and products.
+pub const NAME_BYTES_MAX: usize = 100;
+
+/// Sent every minute. Safe to repeat.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckIn {
+    pub store_key: PublicKey,
+    /// What the store holds, in case the head office was restored from a backup.
+    pub licence: Option<Signed<Licence>>,
+    pub allotment: Option<Signed<Allotment>>,
+    pub release: Option<Signed<Release>>,
+    /// Live leases, plus tills that are waiting for one.
+    pub needed: Seats,
+    /// All the store's tills, including those that are off. Granted while no other store needs the seats.
+    pub wanted: Seats,
+    pub machines: Vec<Machine>,
+}
+
+impl CheckIn {
+    pub fn is_within_limits(&self) -> bool {
+        self.machines.len() <= MACHINES_MAX
+            && self.machines.iter().all(|machine| machine.name.len().max(machine.product.len()) <= NAME_BYTES_MAX)
+            && is_plausible(&self.needed)
+            && is_plausible(&self.wanted)
+    }
+}
+
+/// Whether one store could have these seats.
+pub(crate) fn is_plausible(seats: &Seats) -> bool {
+    seats.len() <= PRODUCTS_MAX
+        && seats.iter().all(|(product, seats)| product.len() <= NAME_BYTES_MAX && *seats as usize <= MACHINES_MAX)
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Machine {
+    pub till: TillId,
+    pub product: String,
+    /// Helps people recognise the computer.
+    pub name: String,
+    /// Its last heartbeat.
+    pub seen_ms: i64,
+    pub has_seat: bool,
+}
+
+/// The answer to a [`CheckIn`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Grant {
+    /// Signs allotments.
+    pub authority: PublicKey,
+    /// The newest licence ever installed, even if it was removed since.
+    pub licence: Option<Signed<Licence>>,
+    pub allotment: Signed<Allotment>,
+    /// Tills whose machines an administrator has dropped: the store forgets them and their leases. Sent once.
+    pub dropped: Vec<TillId>,
+}

@@ -1,0 +1,165 @@
+//! The four signed documents: the vendor's licence, the head office's allotment, a store's lease and release.
+//!
+//! Times are milliseconds since 1970, by the signer's [`crate::time::TrustedTime`].
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use chrono::NaiveDate;
+use domain::ids::{StoreId, TillId};
+use serde::{Deserialize, Serialize};
+
+use crate::keys::PublicKey;
+use crate::reason::Reason;
+use crate::signed::Document;
+use crate::time::{DAY_MS, start_ms};
+
+/// The product of a retail till.
+pub const RETAIL: &str = "store";
+pub const PRODUCTS: [&str; 3] = [RETAIL, "service", "show"];
+/// How many tills a single store runs without a licence and without a banner.
+pub const FREE_TILLS: u32 = 2;
+pub(crate) const OFFLINE_DAYS_MIN: u16 = 30;
+
+/// Seats by product. A product that is not listed has none.
+pub type Seats = BTreeMap<String, u32>;
+
+pub fn seats_of(seats: &Seats, product: &str) -> u32 {
+    seats.get(product).copied().unwrap_or(0)
+}
+
+/// What a chain bought.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Licence {
+    pub customer: String,
+    /// The [`PublicKey::chain_id`] of the only head office that accepts it. `None`: any.
+    pub chain: Option<String>,
+    pub serial: u64,
+    pub issued: NaiveDate,
+    /// The last valid day, in UTC. `None`: perpetual.
+    pub expires: Option<NaiveDate>,
+    pub grace_days: u16,
+    pub after_grace: AfterGrace,
+    /// How many stores it covers. `None`: any number.
+    pub sites: Option<u32>,
+    pub products: BTreeMap<String, Entitlement>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
+#[serde(rename_all = "snake_case")]
+pub enum AfterGrace {
+    /// Tills keep selling, marked as unlicensed.
+    #[default]
+    Sell,
+    /// Tills refuse new shifts.
+    Refuse,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Entitlement {
+    pub seats: u32,
+    pub overage_percent: u16,
+    pub modules: BTreeSet<String>,
+}
+
+impl Licence {
+    /// Seats plus overage, rounded down.
+    pub fn ceiling(&self, product: &str) -> u32 {
+        let Some(bought) = self.products.get(product) else { return 0 };
+        u32::try_from(u64::from(bought.seats) * (100 + u64::from(bought.overage_percent)) / 100).unwrap_or(u32::MAX)
+    }
+
+    /// How long a store works without the head office. A short grace does not shorten it: an outage is no unpaid bill.
+    pub fn offline_days(&self) -> u16 {
+        self.grace_days.max(OFFLINE_DAYS_MIN)
+    }
+
+    pub fn has_expired(&self, now_ms: i64) -> bool {
+        self.expires.is_some_and(|last_day| now_ms >= start_ms(last_day) + DAY_MS)
+    }
+
+    pub fn covers(&self, product: &str, modules: &[String]) -> Result<(), Reason> {
+        let bought = self.products.get(product).ok_or(Reason::NoProduct)?;
+        if modules.iter().all(|module| bought.modules.contains(module)) { Ok(()) } else { Err(Reason::NoModule) }
+    }
+
+    /// Whether it may replace `current` in the chain whose head office has the key `authority`. The same licence may.
+    pub fn may_replace(&self, current: Option<&Licence>, authority: &PublicKey) -> Result<(), Reason> {
+        let ours = match &self.chain {
+            Some(chain) => *chain == authority.chain_id(),
+            None => current.is_none_or(|current| current.customer == self.customer),
+        };
+        match current {
+            _ if !ours => Err(Reason::Foreign),
+            Some(current) if self.serial <= current.serial && self != current => Err(Reason::Older),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// A store's share of the seats. It replaces all earlier ones, and may be smaller.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Allotment {
+    pub store: StoreId,
+    /// Signs the store's leases and releases.
+    pub store_key: PublicKey,
+    /// Never decreases under one authority key, even across a restore. Stays the same while the share does.
+    pub serial: u64,
+    /// `None`: the chain never had a licence, and `seats` sets no limit.
+    pub licence_serial: Option<u64>,
+    pub removed_ms: Option<i64>,
+    pub issued_ms: i64,
+    /// No lease may run past this.
+    pub until_ms: i64,
+    pub seats: Seats,
+    /// Seats that no store had at the time. They tell whether a new till would get one.
+    pub spare: Seats,
+    /// [`Reason::Unlicensed`], [`Reason::TooManyStores`] or [`Reason::Recounting`].
+    pub remark: Option<Reason>,
+    pub pool: Checkpoint,
+}
+
+/// How far the pool had come. Stores bring it back, which is how a restored head office learns what it has lost.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Checkpoint {
+    pub revision: u64,
+    /// How many stores have ever checked in.
+    pub joined: u32,
+}
+
+/// One seat, lent by a store to a till.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lease {
+    pub store: StoreId,
+    pub till: TillId,
+    pub product: String,
+    /// The fingerprint of the till's computer.
+    pub machine: Vec<String>,
+    pub issued_ms: i64,
+    pub until_ms: i64,
+}
+
+/// A store's promise to lease no more than `keeps` until it gets another allotment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Release {
+    pub store: StoreId,
+    /// Of the allotment that the store has saved.
+    pub serial: u64,
+    /// The allotment's seats, or the live leases where those are more.
+    pub keeps: Seats,
+}
+
+impl Document for Licence {
+    const KIND: &'static str = "licence";
+}
+
+impl Document for Allotment {
+    const KIND: &'static str = "allotment";
+}
+
+impl Document for Lease {
+    const KIND: &'static str = "lease";
+}
+
+impl Document for Release {
+    const KIND: &'static str = "release";
+}

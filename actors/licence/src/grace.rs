@@ -1,0 +1,76 @@
+//! The grace ladder: who is told about licence trouble as the days pass, and what happens when they run out.
+
+use std::cmp::Reverse;
+
+use serde::{Deserialize, Serialize};
+
+use crate::documents::{AfterGrace, Licence};
+use crate::reason::Reason;
+use crate::time::{DAY_MS, start_ms};
+
+const EXPIRY_NOTICE_DAYS: i64 = 15;
+
+/// From mild to severe; each shows the banners of those before. The days are for a grace of 30 and scale with it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Stage {
+    /// Up to day 7: a banner on the pages.
+    Administrator,
+    /// Days 8 to 23: a banner at the tills.
+    Cashier,
+    /// Days 24 to 30: a supervisor confirms each new shift.
+    Supervisor,
+    /// Tills sell without any confirmation, marked as unlicensed.
+    Marked,
+    /// New shifts are refused.
+    Refused,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Trouble {
+    pub reason: Reason,
+    pub stage: Stage,
+    /// Including today: of grace, or for [`Reason::Expiring`] of the licence.
+    pub days_left: Option<u32>,
+}
+
+impl Trouble {
+    /// Trouble with no days to count.
+    pub fn new(reason: Reason, stage: Stage) -> Trouble {
+        Trouble { reason, stage, days_left: None }
+    }
+
+    /// The ladder on `day` of a grace that lasts through day `days`.
+    pub fn on_day(reason: Reason, day: i64, days: u16, after: AfterGrace) -> Trouble {
+        let days = i64::from(days);
+        let stage = match after {
+            AfterGrace::Sell if day > days => return Trouble::new(reason, Stage::Marked),
+            AfterGrace::Refuse if day > days => return Trouble::new(reason, Stage::Refused),
+            _ if day * 30 >= days * 24 => Stage::Supervisor,
+            _ if day * 30 >= days * 8 => Stage::Cashier,
+            _ => Stage::Administrator,
+        };
+        Trouble { reason, stage, days_left: u32::try_from(days - day + 1).ok() }
+    }
+
+    /// The most severe; among equals, the first in the list of reasons.
+    pub fn worst(troubles: impl IntoIterator<Item = Trouble>) -> Option<Trouble> {
+        troubles.into_iter().min_by_key(|trouble| (Reverse(trouble.stage), trouble.reason))
+    }
+}
+
+/// What is wrong with `licence` at the trusted time `now_ms`, if the head office last confirmed it at `confirmed_ms`.
+pub fn trouble(licence: &Licence, removed_ms: Option<i64>, confirmed_ms: i64, now_ms: i64) -> Option<Trouble> {
+    let day = |since_ms: i64| now_ms.saturating_sub(since_ms).div_euclid(DAY_MS);
+    let ladder = |reason, day, days| Trouble::on_day(reason, day, days, licence.after_grace);
+    let removed = removed_ms.map(|at_ms| ladder(Reason::Removed, day(at_ms).max(0), licence.grace_days));
+    let overdue = (day(confirmed_ms) > 0).then(|| ladder(Reason::Overdue, day(confirmed_ms), licence.offline_days()));
+    let expiry = licence.expires.and_then(|last_day| match day(start_ms(last_day)) {
+        day @ 1.. => Some(ladder(Reason::Expired, day, licence.grace_days)),
+        day => (-day < EXPIRY_NOTICE_DAYS).then(|| Trouble {
+            days_left: u32::try_from(1 - day).ok(),
+            ..Trouble::new(Reason::Expiring, Stage::Administrator)
+        }),
+    });
+    Trouble::worst([removed, expiry, overdue].into_iter().flatten())
+}

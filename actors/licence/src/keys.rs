@@ -1,0 +1,92 @@
+//! Ed25519 keys, and the vendor keys that this build trusts.
+
+use data_encoding::HEXLOWER_PERMISSIVE as HEX;
+use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, Signature, UnparsedPublicKey};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("a key is 64 hexadecimal digits")]
+pub struct BadKey;
+
+fn from_hex(text: &str) -> Result<[u8; 32], BadKey> {
+    HEX.decode(text.trim().as_bytes()).ok().and_then(|bytes| bytes.try_into().ok()).ok_or(BadKey)
+}
+
+/// Displayed and serialised as hexadecimal text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
+#[display("{}", HEX.encode(_0))]
+#[serde(try_from = "String", into = "String")]
+pub struct PublicKey(pub [u8; 32]);
+
+impl PublicKey {
+    /// The id of the chain whose head office has this key, such as `3F2A-91C0-77DE-0B45-A6E1`.
+    pub fn chain_id(&self) -> String {
+        let groups: Vec<_> = Sha256::digest(self.0).chunks(2).take(5).map(|pair| HEX.encode(pair)).collect();
+        groups.join("-").to_uppercase()
+    }
+
+    pub(crate) fn has_signed(&self, text: &[u8], signature: &[u8]) -> bool {
+        UnparsedPublicKey::new(&ED25519, self.0).verify(text, signature).is_ok()
+    }
+}
+
+impl TryFrom<String> for PublicKey {
+    type Error = BadKey;
+    fn try_from(text: String) -> Result<PublicKey, BadKey> {
+        from_hex(&text).map(PublicKey)
+    }
+}
+
+impl From<PublicKey> for String {
+    fn from(key: PublicKey) -> String {
+        key.to_string()
+    }
+}
+
+/// The seed of a key pair. Serialised as hexadecimal text.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
+#[serde(try_from = "String", into = "String")]
+pub struct SecretKey(#[debug(skip)] pub [u8; 32]);
+
+impl SecretKey {
+    pub fn generate() -> SecretKey {
+        SecretKey(rand::random())
+    }
+
+    /// A vendor key that everybody has. Release builds do not trust it.
+    pub fn development() -> SecretKey {
+        SecretKey(Sha256::digest("OpenStore development key").into())
+    }
+
+    pub fn public(&self) -> PublicKey {
+        PublicKey(self.pair().public_key().as_ref().try_into().expect("an Ed25519 public key has 32 bytes"))
+    }
+
+    pub(crate) fn sign(&self, text: &[u8]) -> Signature {
+        self.pair().sign(text)
+    }
+
+    fn pair(&self) -> Ed25519KeyPair {
+        Ed25519KeyPair::from_seed_unchecked(&self.0).expect("any 32 bytes are a seed")
+    }
+}
+
+impl TryFrom<String> for SecretKey {
+    type Error = BadKey;
+    fn try_from(text: String) -> Result<SecretKey, BadKey> {
+        from_hex(&text).map(SecretKey)
+    }
+}
+
+impl From<SecretKey> for String {
+    fn from(key: SecretKey) -> String {
+        HEX.encode(&key.0)
+    }
+}
+
+/// Who may sign licences. Compiled in: with a key from the settings, anyone could sign their own.
+pub fn vendor_keys() -> Vec<PublicKey> {
+    let pinned = include_str!("../vendor-keys.txt").lines().filter_map(|line| from_hex(line).ok()).map(PublicKey);
+    pinned.chain(cfg!(debug_assertions).then(|| SecretKey::development().public())).collect()
+}

@@ -1,0 +1,322 @@
+//! The head office's pool of seats, as pure rules. Each works on the pool and at most one store's share.
+
+mod recount;
+mod share;
+
+use domain::ids::TillId;
+use serde::{Deserialize, Serialize};
+
+use crate::check_in::{CheckIn, Grant, is_plausible};
+use crate::documents::{Allotment, Checkpoint, FREE_TILLS, Licence, OFFLINE_DAYS_MIN, seats_of};
+use crate::grace::{self, Stage, Trouble};
+use crate::keys::{SecretKey, vendor_keys};
+use crate::reason::Reason;
+use crate::signed::Signed;
+use crate::time::{DAY_MS, HOUR_MS, SKEW_MS, TrustedTime, start_ms};
+
+pub use recount::RECOUNT_MS;
+pub use share::{Share, Totals, Usage};
+
+/// A dropped store may still be selling offline, so drops are rationed.
+const STORE_DROPS_MAX: usize = 3;
+const STORE_DROPS_PERIOD_MS: i64 = 30 * DAY_MS;
+/// An unchanged allotment is extended this often. Check-ins in between write nothing.
+const RENEW_EVERY_MS: i64 = HOUR_MS;
+/// A new licence vouches for a clock that is this close to its day of issue.
+const FRESH_LICENCE_MS: i64 = 30 * DAY_MS;
+
+/// Why an administrator's request was refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Refused {
+    #[error(transparent)]
+    Licence(#[from] Reason),
+    #[error("no licence is installed")]
+    NoLicence,
+    #[error("no such store or till has checked in")]
+    NotFound,
+    #[error("limit reached: {STORE_DROPS_MAX} stores with seats can be dropped in 30 days")]
+    TooManyDrops,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pool {
+    key: SecretKey,
+    licence: Option<Signed<Licence>>,
+    /// Never stored, so that editing the database cannot change them.
+    #[serde(skip)]
+    terms: Option<Licence>,
+    removed_ms: Option<i64>,
+    time: TrustedTime,
+    checkpoint: Checkpoint,
+    totals: Totals,
+    recount: recount::Recount,
+    store_drops_ms: Vec<i64>,
+}
+
+impl Pool {
+    pub fn new(key: SecretKey) -> Pool {
+        let (time, checkpoint, totals, recount, store_drops_ms) = Default::default();
+        Pool { key, licence: None, terms: None, removed_ms: None, time, checkpoint, totals, recount, store_drops_ms }
+    }
+
+    /// Call after loading. A licence that fails the check is discarded; the stores bring their copies back.
+    pub(crate) fn verified(self) -> Pool {
+        let terms = self.licence.as_ref().and_then(|licence| licence.verify(&vendor_keys()).ok());
+        Pool { licence: self.licence.filter(|_| terms.is_some()), terms, ..self }
+    }
+
+    /// Call before any other rule.
+    pub fn tick(&mut self, clock_ms: i64) {
+        self.time.tick(clock_ms);
+        self.end_recount_if_done();
+    }
+
+    pub fn now_ms(&self) -> i64 {
+        self.time.now_ms()
+    }
+
+    pub(crate) fn is_stale(&self, clock_ms: i64) -> bool {
+        self.time.is_stale(clock_ms)
+    }
+
+    pub fn chain_id(&self) -> String {
+        self.key.public().chain_id()
+    }
+
+    /// Of the newest licence, even if it was removed.
+    pub fn terms(&self) -> Option<&Licence> {
+        self.terms.as_ref()
+    }
+
+    pub fn totals(&self) -> &Totals {
+        &self.totals
+    }
+
+    pub fn ceiling(&self, product: &str) -> u32 {
+        self.terms().map_or(0, |terms| terms.ceiling(product))
+    }
+
+    pub fn free(&self, product: &str) -> u32 {
+        self.ceiling(product).saturating_sub(self.totals.usage(product).held)
+    }
+
+    /// What the head office's banner says.
+    pub fn trouble(&self) -> Option<Trouble> {
+        let Some(terms) = self.terms() else {
+            return self.needs_licence().then_some(Trouble::new(Reason::Unlicensed, Stage::Marked));
+        };
+        let short = self.totals.products.iter().filter(|(product, usage)| usage.waiting > self.free(product));
+        let reasons = short
+            .map(|(product, _)| terms.covers(product, &[]).err().unwrap_or(Reason::NoSeat))
+            .chain((self.totals.uncovered > 0).then_some(Reason::TooManyStores))
+            .chain(self.recount.expected.map(|_| Reason::Recounting));
+        let ladder = grace::trouble(terms, self.removed_ms, self.now_ms(), self.now_ms());
+        Trouble::worst(reasons.map(|reason| Trouble::new(reason, Stage::Administrator)).chain(ladder))
+    }
+
+    fn needs_licence(&self) -> bool {
+        self.totals.stores > 1 || self.totals.tills > FREE_TILLS
+    }
+
+    /// A refused licence changes nothing. Installing the current one again undoes its removal.
+    pub fn install(&mut self, licence: &Signed<Licence>, clock_ms: i64) -> Result<(), Reason> {
+        let (terms, mut time) = (self.check(licence)?, self.time);
+        if self.terms() != Some(&terms) {
+            time.confirm(start_ms(terms.issued), clock_ms, FRESH_LICENCE_MS);
+        }
+        if terms.has_expired(time.now_ms()) {
+            return Err(Reason::Expired);
+        }
+        self.recount.shift(time.now_ms() - self.now_ms());
+        (self.licence, self.terms, self.removed_ms, self.time) = (Some(licence.clone()), Some(terms), None, time);
+        Ok(())
+    }
+
+    fn check(&self, licence: &Signed<Licence>) -> Result<Licence, Reason> {
+        let terms = licence.verify(&vendor_keys())?;
+        terms.may_replace(self.terms(), &self.key.public())?;
+        Ok(terms)
+    }
+
+    /// Starts the licence's grace. Its terms stay in force.
+    pub fn remove(&mut self) -> Result<(), Refused> {
+        self.terms().ok_or(Refused::NoLicence)?;
+        self.removed_ms = self.removed_ms.or(Some(self.now_ms()));
+        Ok(())
+    }
+
+    /// Updates a store's share from its report. Save the pool and the share before sending the answer.
+    pub fn check_in(&mut self, share: &mut Share, report: &CheckIn) -> Grant {
+        let (before, authority) = (share.clone(), self.key.public());
+        // An allotment of another key or store is no error: the store was moved or cloned, and gets a new one.
+        let shown = report.allotment.as_ref().and_then(|shown| shown.verify(&[authority]).ok());
+        let shown = shown.filter(|shown| shown.store == share.store);
+        if let Some(licence) = report.licence.as_ref().filter(|_| report.licence != self.licence)
+            && let Ok(terms) = self.check(licence)
+        {
+            (self.licence, self.terms) = (Some(licence.clone()), Some(terms));
+            self.removed_ms = shown.as_ref().and_then(|shown| shown.removed_ms);
+        }
+        if let Some(shown) = &shown {
+            self.detect_restore(share, shown);
+        }
+
+        self.count(share, u32::saturating_sub);
+        if let Some(shown) = &shown {
+            self.settle(share, shown, report);
+        }
+        if before.until_ms.is_none() {
+            self.checkpoint.joined += 1;
+            self.recount.newcomers += u32::from(share.until_ms.is_none());
+        }
+        self.end_recount_if_done();
+        self.allot(share, report);
+        share.key = Some(report.store_key);
+        let dropped = std::mem::take(&mut share.dropped);
+        let machines: Vec<_> = report.machines.iter().filter(|each| !dropped.contains(&each.till)).cloned().collect();
+        let is_due = share.until_ms.is_none_or(|until_ms| until_ms <= self.allotment_end_ms() - RENEW_EVERY_MS)
+            || (self.now_ms() - share.renewed_ms).abs() >= RENEW_EVERY_MS;
+        if is_due || *share != before || share.differs_from(&machines) || self.is_absent(share) {
+            share.machines = machines;
+            self.renew(share);
+        }
+        self.count(share, u32::saturating_add);
+
+        let allotment = Signed::new(&self.allotment(share, report), &self.key);
+        Grant { authority, licence: self.licence.clone(), allotment, dropped }
+    }
+
+    /// Brings `held` in line with what the store has proved it holds.
+    fn settle(&self, share: &mut Share, shown: &Allotment, report: &CheckIn) {
+        let release = report.release.as_ref().and_then(|release| release.verify(&[shown.store_key]).ok());
+        let release =
+            release.filter(|it| it.store == shown.store && it.serial == shown.serial && is_plausible(&it.keeps));
+        if shown.serial > share.serial && self.now_ms() <= shown.until_ms + SKEW_MS {
+            share.adopt(shown, release.as_ref());
+        } else if let Some(release) = release.filter(|release| release.serial == share.serial) {
+            for (product, usage) in &mut share.products {
+                usage.held = seats_of(&release.keeps, product).min(usage.held).max(usage.allotted);
+            }
+        }
+    }
+
+    /// The totals must not include `share`.
+    fn allot(&self, share: &mut Share, report: &CheckIn) {
+        let is_frozen = self.is_recounting();
+        if !is_frozen || share.products.values().all(|usage| usage.allotted == 0) {
+            let covered = self.totals.stores.saturating_sub(self.totals.uncovered);
+            share.is_uncovered = self.terms().and_then(|terms| terms.sites).is_some_and(|sites| covered >= sites);
+        }
+        for product in report.needed.keys().chain(report.wanted.keys()) {
+            share.products.entry(product.clone()).or_default();
+        }
+        for (product, usage) in &mut share.products {
+            let [needed, wanted] = [&report.needed, &report.wanted]
+                .map(|seats| if share.is_uncovered { 0 } else { seats_of(seats, product) });
+            if !is_frozen {
+                usage.allotted = usage.fair_share(self.totals.usage(product), self.ceiling(product), needed, wanted);
+            }
+            usage.held = usage.held.max(usage.allotted);
+            usage.in_use = needed.min(usage.allotted);
+            usage.waiting = needed - usage.in_use;
+        }
+        share.products.retain(|_, usage| *usage != Usage::default());
+    }
+
+    fn renew(&mut self, share: &mut Share) {
+        // The store may never get this answer, so an earlier promise stands, unless a wrong clock made it.
+        let promised_ms = share.until_ms.filter(|_| share.renewed_ms <= self.now_ms() + SKEW_MS);
+        share.until_ms = promised_ms.max(Some(self.allotment_end_ms()));
+        share.renewed_ms = self.now_ms();
+        share.serial = self.next_revision();
+    }
+
+    /// Covers the last day of offline grace for a store that loses its line just before the next renewal.
+    fn allotment_end_ms(&self) -> i64 {
+        let days = self.terms().map_or(OFFLINE_DAYS_MIN, Licence::offline_days);
+        self.now_ms() + (i64::from(days) + 1) * DAY_MS + RENEW_EVERY_MS
+    }
+
+    fn allotment(&self, share: &Share, report: &CheckIn) -> Allotment {
+        // After a restore the count of free seats means nothing; after a mere restart a full pool is still full.
+        let may_be_free = |product: &str| self.recount.expected.is_some() || self.free(product) > 0;
+        let is_withheld = share.products.iter().any(|(product, usage)| usage.waiting > 0 && may_be_free(product));
+        let remark = match self.terms() {
+            None => self.needs_licence().then_some(Reason::Unlicensed),
+            Some(_) if share.is_uncovered => Some(Reason::TooManyStores),
+            Some(_) => (self.is_recounting() && is_withheld).then_some(Reason::Recounting),
+        };
+        let bought = self.terms().filter(|_| !share.is_uncovered).into_iter().flat_map(|terms| terms.products.keys());
+        Allotment {
+            store: share.store.clone(),
+            store_key: report.store_key,
+            serial: share.serial,
+            licence_serial: self.terms().map(|terms| terms.serial),
+            removed_ms: self.removed_ms,
+            issued_ms: self.now_ms(),
+            until_ms: share.until_ms.unwrap_or_default(),
+            seats: share.products.iter().map(|(product, usage)| (product.clone(), usage.allotted)).collect(),
+            spare: bought.map(|product| (product.clone(), self.free(product))).collect(),
+            remark,
+            pool: self.checkpoint,
+        }
+    }
+
+    /// Allotments that ended before this can be swept. None can during a recount: they may have been extended.
+    pub fn lapsed_before_ms(&self) -> i64 {
+        if self.is_recounting() { i64::MIN } else { self.now_ms() - SKEW_MS }
+    }
+
+    /// Takes back the seats of a store whose allotment has ended.
+    pub fn sweep(&mut self, share: &mut Share) {
+        if share.until_ms.is_some_and(|until_ms| until_ms < self.lapsed_before_ms()) {
+            self.evict(share);
+        }
+    }
+
+    /// Frees the seats of a store that is gone. If it does check in again, it starts as a new one.
+    pub fn drop_store(&mut self, share: &mut Share) -> Result<(), Refused> {
+        share.until_ms.ok_or(Refused::NotFound)?;
+        if share.products.values().any(|usage| usage.held > 0) {
+            let now_ms = self.now_ms();
+            self.store_drops_ms.retain(|at_ms| (now_ms - at_ms).abs() < STORE_DROPS_PERIOD_MS);
+            if self.store_drops_ms.len() >= STORE_DROPS_MAX {
+                return Err(Refused::TooManyDrops);
+            }
+            self.store_drops_ms.push(now_ms);
+        }
+        self.evict(share);
+        Ok(())
+    }
+
+    /// The store is told at its next check-in, and frees the seat.
+    pub fn drop_machine(&mut self, share: &mut Share, till: TillId) -> Result<(), Refused> {
+        share.machines.iter().find(|machine| machine.till == till).ok_or(Refused::NotFound)?;
+        self.count(share, u32::saturating_sub);
+        share.machines.retain(|machine| machine.till != till);
+        share.dropped.push(till);
+        self.count(share, u32::saturating_add);
+        Ok(())
+    }
+
+    fn evict(&mut self, share: &mut Share) {
+        self.count(share, u32::saturating_sub);
+        // The serial keeps the store's last allotment from looking like a forgotten one.
+        *share = Share { serial: self.next_revision(), ..Share::new(share.store.clone()) };
+        self.end_recount_if_done();
+    }
+
+    fn next_revision(&mut self) -> u64 {
+        self.checkpoint.revision += 1;
+        self.checkpoint.revision
+    }
+
+    fn is_absent(&self, share: &Share) -> bool {
+        share.serial <= self.recount.skipped.end
+    }
+
+    fn count(&mut self, share: &Share, combine: fn(u32, u32) -> u32) {
+        let is_absent = self.is_absent(share);
+        self.totals.count(share, is_absent, combine);
+    }
+}

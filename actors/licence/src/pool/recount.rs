@@ -1,0 +1,120 @@
+//! Recovery from a restored backup, which has forgotten seats that stores still hold.
+//!
+//! A head office cannot tell a restore from a restart, so each start skips a range of revisions and withholds free seats
+//! while the stores check in. An allotment with a revision from the skipped range proves a restore, and the wait then
+//! lasts until every store has been heard or every forgotten allotment has ended.
+
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+
+use super::Pool;
+use super::share::{Share, Usage};
+use crate::documents::{Allotment, Release, seats_of};
+use crate::reason::Reason;
+use crate::time::{HOUR_MS, MINUTE_MS, SKEW_MS};
+
+/// Time for every store that is online to check in.
+pub const RECOUNT_MS: i64 = 2 * MINUTE_MS;
+/// In a longer gap, stores may have joined that the pool knows nothing of.
+const SHORT_STOP_MS: i64 = 2 * HOUR_MS;
+const SKIPPED_REVISIONS_MIN: u64 = 1_000_000;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Recount {
+    /// Its end is the revision at the last start.
+    pub(super) skipped: Range<u64>,
+    /// When a running head office last saved the pool.
+    alive_ms: Option<i64>,
+    earliest_end_ms: i64,
+    latest_end_ms: i64,
+    /// After a proven restore: how many stores must have joined for none to be missing.
+    pub(super) expected: Option<u32>,
+    /// Stores that joined during the recount. They do not stand in for forgotten ones.
+    pub(super) newcomers: u32,
+}
+
+impl Recount {
+    /// Keeps the time that is left when trusted time is corrected.
+    pub(super) fn shift(&mut self, by_ms: i64) {
+        self.earliest_end_ms += by_ms;
+        self.latest_end_ms += by_ms;
+    }
+}
+
+impl Pool {
+    /// Call when a head-office process starts, before it answers any store.
+    pub fn start(&mut self) {
+        let (now_ms, revision, recount) = (self.now_ms(), self.checkpoint.revision, &mut self.recount);
+        if revision != recount.skipped.end {
+            recount.skipped.start = revision + 1;
+        }
+        // Revisions grow more slowly than milliseconds, so this is also past the starts that were forgotten.
+        recount.skipped.end = (revision + SKIPPED_REVISIONS_MIN).max(now_ms.unsigned_abs());
+        self.checkpoint.revision = recount.skipped.end;
+        self.totals.absent = self.totals.stores;
+        let newcomers = std::mem::take(&mut recount.newcomers);
+        recount.expected = recount.expected.map(|joined| joined + newcomers);
+        if self.terms.is_some() {
+            recount.latest_end_ms = recount.latest_end_ms.max(now_ms + RECOUNT_MS);
+            if recount.alive_ms.is_some_and(|alive_ms| now_ms - alive_ms > SHORT_STOP_MS) {
+                recount.earliest_end_ms = now_ms + RECOUNT_MS;
+            }
+        }
+        self.keep_alive();
+    }
+
+    /// Call regularly while the head office runs.
+    pub fn keep_alive(&mut self) {
+        self.recount.alive_ms = Some(self.now_ms() / MINUTE_MS * MINUTE_MS);
+    }
+
+    /// Whether free seats are withheld.
+    pub fn is_recounting(&self) -> bool {
+        let Recount { earliest_end_ms, latest_end_ms, expected, newcomers, .. } = self.recount;
+        let is_incomplete =
+            self.totals.absent > 0 || expected.is_some_and(|joined| self.checkpoint.joined < joined + newcomers);
+        self.now_ms() < if is_incomplete { latest_end_ms } else { earliest_end_ms }
+    }
+
+    pub(super) fn end_recount_if_done(&mut self) {
+        if !self.is_recounting() {
+            (self.recount.latest_end_ms, self.recount.expected, self.recount.newcomers) = (0, None, 0);
+        }
+    }
+
+    /// Compares an allotment that this pool once signed with what it remembers.
+    pub(super) fn detect_restore(&mut self, share: &Share, shown: &Allotment) {
+        // Times signed under an earlier licence may come from a wrong clock, which the new licence has corrected.
+        if shown.licence_serial == self.terms.as_ref().map(|terms| terms.serial) {
+            self.time.witness(shown.issued_ms);
+        }
+        let is_ahead = shown.pool.revision > self.checkpoint.revision;
+        if is_ahead {
+            self.checkpoint.revision = shown.pool.revision;
+            self.start();
+        }
+        let is_forgotten =
+            is_ahead || shown.serial > share.serial || self.recount.skipped.contains(&shown.pool.revision);
+        if is_forgotten && self.terms.is_some() {
+            if self.recount.expected.is_none() {
+                self.recount.latest_end_ms = self.allotment_end_ms() + SKEW_MS;
+            }
+            self.recount.expected = self.recount.expected.max(Some(shown.pool.joined));
+        }
+    }
+}
+
+impl Share {
+    /// Takes over a forgotten allotment.
+    pub(super) fn adopt(&mut self, shown: &Allotment, release: Option<&Release>) {
+        let keeps = release.map_or(&shown.seats, |release| &release.keeps);
+        let usage = |product: &String| {
+            let allotted = seats_of(&shown.seats, product);
+            (product.clone(), Usage { allotted, held: allotted.max(seats_of(keeps, product)), ..Usage::default() })
+        };
+        self.products = shown.seats.keys().chain(keeps.keys()).map(usage).collect();
+        (self.serial, self.until_ms) = (shown.serial, Some(shown.until_ms));
+        self.is_uncovered = shown.remark == Some(Reason::TooManyStores);
+    }
+}

@@ -1,0 +1,113 @@
+//! One store's share of the pool, the sums over all stores, and how many seats a store gets.
+
+use std::collections::BTreeMap;
+
+use domain::ids::{StoreId, TillId};
+use serde::{Deserialize, Serialize};
+
+use crate::check_in::Machine;
+use crate::keys::PublicKey;
+
+/// The seats of one product, in a store or in the chain.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Usage {
+    /// By the latest allotment.
+    pub allotted: u32,
+    /// Allotted, or taken back but not released yet. This is what the ceiling limits.
+    pub held: u32,
+    pub in_use: u32,
+    /// Running tills without a seat.
+    pub waiting: u32,
+}
+
+impl Usage {
+    /// How many seats this store should have, given what all `others` have together.
+    pub(super) fn fair_share(self, others: Usage, ceiling: u32, needed: u32, wanted: u32) -> u32 {
+        let in_use = needed.min(self.allotted);
+        let all_in_use = in_use + others.in_use;
+        if all_in_use > ceiling {
+            // The licence shrank. The first store to check in must not bear the whole cut.
+            let part = u64::from(in_use) * u64::from(ceiling) / u64::from(all_in_use);
+            return ceiling.saturating_sub(others.in_use).max(u32::try_from(part).unwrap_or(in_use));
+        }
+        let unclaimed = ceiling.saturating_sub(others.allotted + others.waiting);
+        let available = ceiling.saturating_sub(others.held).max(self.allotted);
+        needed.max(wanted.min(unclaimed)).min(available)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Share {
+    pub store: StoreId,
+    /// When its allotment ends. `None`: the store is not in the pool.
+    pub until_ms: Option<i64>,
+    /// Its last check-in, up to an hour behind.
+    pub renewed_ms: i64,
+    /// The licence covers fewer stores than there are, and not this one.
+    pub is_uncovered: bool,
+    pub products: BTreeMap<String, Usage>,
+    pub machines: Vec<Machine>,
+    pub(super) key: Option<PublicKey>,
+    pub(super) serial: u64,
+    /// Machines that the store has yet to be told to forget.
+    pub(super) dropped: Vec<TillId>,
+}
+
+impl Share {
+    pub fn new(store: StoreId) -> Share {
+        let (products, machines, dropped) = Default::default();
+        Share {
+            store,
+            until_ms: None,
+            renewed_ms: 0,
+            is_uncovered: false,
+            products,
+            machines,
+            key: None,
+            serial: 0,
+            dropped,
+        }
+    }
+
+    /// Whether `machines` differ from the known ones in more than the times of their heartbeats.
+    pub(super) fn differs_from(&self, machines: &[Machine]) -> bool {
+        let timeless = |machine: &Machine| Machine { seen_ms: 0, ..machine.clone() };
+        self.machines.iter().map(timeless).ne(machines.iter().map(timeless))
+    }
+}
+
+/// Kept up to date with every change, so that a check-in costs the same in a chain of any size.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Totals {
+    pub stores: u32,
+    pub uncovered: u32,
+    /// Stores that have not checked in since the head office started.
+    pub absent: u32,
+    pub tills: u32,
+    pub products: BTreeMap<String, Usage>,
+}
+
+impl Totals {
+    pub fn usage(&self, product: &str) -> Usage {
+        self.products.get(product).copied().unwrap_or_default()
+    }
+
+    /// Adds or subtracts a share, as `combine` does.
+    pub(super) fn count(&mut self, share: &Share, is_absent: bool, combine: fn(u32, u32) -> u32) {
+        if share.until_ms.is_none() {
+            return;
+        }
+        self.stores = combine(self.stores, 1);
+        self.uncovered = combine(self.uncovered, share.is_uncovered.into());
+        self.absent = combine(self.absent, is_absent.into());
+        self.tills = combine(self.tills, u32::try_from(share.machines.len()).unwrap_or(u32::MAX));
+        for (product, usage) in &share.products {
+            let total = self.products.entry(product.clone()).or_default();
+            total.allotted = combine(total.allotted, usage.allotted);
+            total.held = combine(total.held, usage.held);
+            total.in_use = combine(total.in_use, usage.in_use);
+            total.waiting = combine(total.waiting, usage.waiting);
+        }
+        self.products.retain(|_, total| *total != Usage::default());
+    }
+}

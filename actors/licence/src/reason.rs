@@ -1,0 +1,74 @@
+//! The one ordered list of what can be wrong with a licence. Where several reasons apply, the first is shown.
+
+use serde::{Deserialize, Serialize};
+use strum::{EnumIter, IntoStaticStr};
+
+/// Displayed in English, for commands and logs. Pages show the text `licence-` + [`Reason::name`].
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    EnumIter,
+    IntoStaticStr,
+    thiserror::Error,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "kebab-case")]
+#[error("{}: {}", self.code(), self.entry().1)]
+pub enum Reason {
+    Unreadable,
+    WrongKind,
+    UnknownKey,
+    Forged,
+    Foreign,
+    Older,
+    Removed,
+    Expired,
+    Overdue,
+    TooManyStores,
+    NoProduct,
+    NoModule,
+    NoSeat,
+    Recounting,
+    Unlicensed,
+    Expiring,
+}
+
+impl Reason {
+    /// Names the reason's page in `deploy/errors`.
+    pub fn code(self) -> &'static str {
+        self.entry().0
+    }
+
+    /// For example `no-seat`.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    fn entry(self) -> (&'static str, &'static str) {
+        match self {
+            Reason::Unreadable => ("OS-6001", "this is not a licence file, or part of it is missing"),
+            Reason::WrongKind => ("OS-6002", "this is another kind of signed document"),
+            Reason::UnknownKey => ("OS-6003", "the document is signed with an unknown key"),
+            Reason::Forged => ("OS-6004", "the document was changed after it was signed"),
+            Reason::Foreign => ("OS-6005", "the licence belongs to another chain"),
+            Reason::Older => ("OS-6006", "a newer licence has already been installed"),
+            Reason::Removed => ("OS-6007", "the licence was removed"),
+            Reason::Expired => ("OS-6008", "the licence has expired"),
+            Reason::Overdue => ("OS-6009", "the head office has not confirmed the licence"),
+            Reason::TooManyStores => ("OS-6010", "the chain has more stores than the licence covers"),
+            Reason::NoProduct => ("OS-6011", "the licence does not include this product"),
+            Reason::NoModule => ("OS-6012", "the licence does not include this module"),
+            Reason::NoSeat => ("OS-6013", "all licensed seats are in use"),
+            Reason::Recounting => ("OS-6014", "the head office is recounting the seats"),
+            Reason::Unlicensed => ("OS-6015", "more than one store or two tills run without a licence"),
+            Reason::Expiring => ("OS-6016", "the licence expires soon"),
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! The pool in the head office's database. Every change locks the pool's row first, so all processes and commands share
+//! one ceiling.
+
+use std::sync::Arc;
+
+use domain::ids::{StoreId, TillId};
+use migrations::database::Database;
+use migrations::entity::licence_store::{Column, Entity, Model};
+use runtime::clock::Clock;
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Select,
+};
+use tokio::sync::Mutex;
+
+use crate::check_in::{CheckIn, Grant};
+use crate::documents::Licence;
+use crate::keys::SecretKey;
+use crate::pool::{Pool, Refused, Share};
+use crate::signed::Signed;
+use crate::state::{self, from_json, to_json};
+
+const POOL: &str = "pool";
+/// Per transaction.
+const SWEPT_MAX: u64 = 100;
+
+#[derive(Debug, thiserror::Error)]
+pub enum RegistryError {
+    #[error(transparent)]
+    Refused(#[from] Refused),
+    #[error(transparent)]
+    Database(#[from] DbErr),
+}
+
+type Outcome<T> = Result<T, RegistryError>;
+
+#[derive(Clone, Debug)]
+pub struct Registry {
+    database: Database,
+    clock: Clock,
+    /// Writers queue here instead of each holding a connection that receipts need.
+    turn: Arc<Mutex<()>>,
+}
+
+impl Registry {
+    pub fn new(database: Database, clock: Clock) -> Registry {
+        Registry { database, clock, turn: Arc::default() }
+    }
+
+    /// The pool as of now. The first call creates it, and with it the chain's id.
+    pub async fn pool(&self) -> Outcome<Pool> {
+        self.change_pool(|_| Ok(())).await
+    }
+
+    /// The stores in the pool, by code.
+    pub async fn stores(&self) -> Outcome<Vec<Share>> {
+        self.find_stores(None, None).await
+    }
+
+    pub(crate) async fn find_stores(&self, code: Option<&str>, limit: Option<u64>) -> Outcome<Vec<Share>> {
+        let found = code.map_or_else(Entity::find, Entity::find_by_id).filter(Column::UntilMs.is_not_null());
+        Ok(shares(&self.database.reader, found.order_by_asc(Column::Store).limit(limit)).await?)
+    }
+
+    pub async fn start(&self) -> Outcome<()> {
+        let start = |pool: &mut Pool| {
+            pool.start();
+            Ok(())
+        };
+        self.change_pool(start).await.map(drop)
+    }
+
+    pub async fn keep_alive(&self) -> Outcome<Pool> {
+        let keep_alive = |pool: &mut Pool| {
+            pool.keep_alive();
+            Ok(())
+        };
+        self.change_pool(keep_alive).await
+    }
+
+    pub async fn install(&self, licence: &Signed<Licence>) -> Outcome<Pool> {
+        self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await
+    }
+
+    pub async fn remove(&self) -> Outcome<Pool> {
+        self.change_pool(Pool::remove).await
+    }
+
+    /// `report` must be [within limits](CheckIn::is_within_limits).
+    pub async fn check_in(&self, store: &StoreId, report: &CheckIn) -> Outcome<Grant> {
+        self.change_share(store, |pool, share| Ok(pool.check_in(share, report))).await
+    }
+
+    pub async fn drop_store(&self, store: &StoreId) -> Outcome<()> {
+        self.change_share(store, Pool::drop_store).await
+    }
+
+    pub async fn drop_machine(&self, store: &StoreId, till: TillId) -> Outcome<()> {
+        self.change_share(store, |pool, share| pool.drop_machine(share, till)).await
+    }
+
+    async fn change_pool(&self, rule: impl Fn(&mut Pool) -> Result<(), Refused>) -> Outcome<Pool> {
+        self.change(None, |pool, _| rule(pool).map(|()| pool.clone())).await
+    }
+
+    async fn change_share<T>(
+        &self,
+        store: &StoreId,
+        rule: impl Fn(&mut Pool, &mut Share) -> Result<T, Refused>,
+    ) -> Outcome<T> {
+        self.change(Some(store), |pool, share| rule(pool, share.get_or_insert_with(|| Share::new(store.clone())))).await
+    }
+
+    /// Most calls change nothing, so `rule` is first tried without the lock. Trusted time is saved once a minute.
+    async fn change<T>(
+        &self,
+        store: Option<&StoreId>,
+        rule: impl Fn(&mut Pool, &mut Option<Share>) -> Result<T, Refused>,
+    ) -> Outcome<T> {
+        let (reader, clock_ms) = (&self.database.reader, self.clock.now_ms());
+        let saved = state::load::<Pool>(reader, POOL).await?.filter(|pool| !pool.is_stale(clock_ms));
+        if let Some(mut pool) = saved.map(Pool::verified) {
+            pool.tick(clock_ms);
+            let before = (pool, share(reader, store).await?);
+            let mut after = before.clone();
+            let answer = rule(&mut after.0, &mut after.1)?;
+            if after == before {
+                return Ok(answer);
+            }
+        }
+
+        let _turn = self.turn.lock().await;
+        let (transaction, initial) = (self.database.begin().await?, Pool::new(SecretKey::generate()));
+        state::lock(&transaction, POOL, &initial).await?;
+        let mut pool = state::load(&transaction, POOL).await?.map_or(initial, Pool::verified);
+        pool.tick(self.clock.now_ms());
+        let lapsed = Entity::find().filter(Column::UntilMs.lt(pool.lapsed_before_ms())).limit(SWEPT_MAX);
+        for mut share in shares(&transaction, lapsed).await? {
+            pool.sweep(&mut share);
+            save(&transaction, &share).await?;
+        }
+        let mut share = share(&transaction, store).await?;
+        let answer = rule(&mut pool, &mut share);
+        if let Some(share) = share.filter(|_| answer.is_ok()) {
+            save(&transaction, &share).await?;
+        }
+        state::save(&transaction, POOL, &pool).await?;
+        transaction.commit().await?;
+        Ok(answer?)
+    }
+}
+
+async fn shares(db: &impl ConnectionTrait, query: Select<Entity>) -> Result<Vec<Share>, DbErr> {
+    query.all(db).await?.iter().map(|row| from_json(&row.body)).collect()
+}
+
+async fn share(db: &impl ConnectionTrait, store: Option<&StoreId>) -> Result<Option<Share>, DbErr> {
+    let Some(store) = store else { return Ok(None) };
+    Ok(shares(db, Entity::find_by_id(store.as_str())).await?.pop())
+}
+
+async fn save(db: &impl ConnectionTrait, share: &Share) -> Result<(), DbErr> {
+    let row = Model { store: share.store.to_string(), until_ms: share.until_ms, body: to_json(share)? };
+    let replace = OnConflict::column(Column::Store).update_columns([Column::UntilMs, Column::Body]).to_owned();
+    Entity::insert(row.into_active_model()).on_conflict(replace).exec_without_returning(db).await.map(drop)
+}

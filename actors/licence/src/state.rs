@@ -1,0 +1,34 @@
+//! Named JSON values in a server's table `licence_state`.
+
+use migrations::entity::licence_state::{Column, Entity, Model};
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{ConnectionTrait, DbErr, EntityTrait, IntoActiveModel};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+pub(crate) async fn load<T: DeserializeOwned>(db: &impl ConnectionTrait, name: &str) -> Result<Option<T>, DbErr> {
+    Entity::find_by_id(name).one(db).await?.map(|row| from_json(&row.body)).transpose()
+}
+
+pub(crate) async fn save<T: Serialize>(db: &impl ConnectionTrait, name: &str, value: &T) -> Result<(), DbErr> {
+    upsert(db, name, to_json(value)?, Column::Body).await
+}
+
+/// Locks the value until the transaction ends. A missing one is created as `initial`.
+pub(crate) async fn lock<T: Serialize>(db: &impl ConnectionTrait, name: &str, initial: &T) -> Result<(), DbErr> {
+    upsert(db, name, to_json(initial)?, Column::Name).await
+}
+
+async fn upsert(db: &impl ConnectionTrait, name: &str, body: String, overwritten: Column) -> Result<(), DbErr> {
+    let row = Model { name: name.to_owned(), body }.into_active_model();
+    let conflict = OnConflict::column(Column::Name).update_column(overwritten).to_owned();
+    Entity::insert(row).on_conflict(conflict).exec_without_returning(db).await.map(drop)
+}
+
+pub(crate) fn from_json<T: DeserializeOwned>(body: &str) -> Result<T, DbErr> {
+    serde_json::from_str(body).map_err(|error| DbErr::Json(format!("the licence state is damaged: {error}")))
+}
+
+pub(crate) fn to_json(value: &impl Serialize) -> Result<String, DbErr> {
+    serde_json::to_string(value).map_err(|error| DbErr::Json(error.to_string()))
+}

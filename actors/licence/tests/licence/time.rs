@@ -1,0 +1,101 @@
+//! Trusted time and the grace ladder.
+
+use licence::documents::{AfterGrace, Licence};
+use licence::grace::{Stage, Trouble, trouble};
+use licence::reason::Reason;
+use licence::time::{DAY_MS, MINUTE_MS, TrustedTime};
+use proptest::prelude::*;
+
+use crate::chain::{Chain, START_MS, cases, terms};
+
+fn day(number: i64) -> i64 {
+    START_MS + number * DAY_MS
+}
+
+fn trusted_days<const N: usize>(clock_days: [i64; N]) -> [i64; N] {
+    let mut time = TrustedTime::default();
+    clock_days.map(|number| (time.tick(day(number)) - START_MS) / DAY_MS)
+}
+
+proptest! {
+    #![proptest_config(cases(256))]
+
+    #[test]
+    fn invariant_il4_no_clock_or_fiscal_document_turns_time_back(
+        readings in prop::collection::vec((day(-2_000)..day(2_000), any::<bool>()), 1..40),
+    ) {
+        let mut time = TrustedTime::default();
+        for (at_ms, is_fiscal) in readings {
+            let before_ms = time.now_ms();
+            if is_fiscal { time.witness(at_ms) } else { _ = time.tick(at_ms) }
+            prop_assert!(time.now_ms() >= before_ms);
+        }
+    }
+
+    #[test]
+    fn invariant_il4_a_clock_set_back_400_days_extends_nothing(steps in prop::collection::vec(0..40 * DAY_MS, 1..40)) {
+        let (mut time, mut real_ms) = (TrustedTime::default(), START_MS);
+        time.tick(real_ms);
+        for step_ms in [0].into_iter().chain(steps) {
+            real_ms += step_ms;
+            prop_assert_eq!(time.tick(real_ms - 400 * DAY_MS), real_ms);
+        }
+        prop_assert_eq!(time.tick(real_ms), real_ms, "and correcting it costs nothing");
+    }
+}
+
+#[test]
+fn an_absurd_clock_only_counts_the_time_that_passes() {
+    assert_eq!(trusted_days([0, 9_000, 9_002, 2, 3]), [0, 0, 2, 2, 3]);
+    assert_eq!(trusted_days([-20_000, 0, -20_000, 1]), [-20_000, 0, 0, 1]);
+}
+
+#[test]
+fn a_store_recovers_from_a_clock_that_was_ahead_once_two_sources_agree() {
+    let mut time = TrustedTime::default();
+    time.tick(day(365));
+    time.confirm(day(0), day(-400), DAY_MS);
+    assert_eq!(time.now_ms(), day(365));
+    time.confirm(day(0), day(0) - MINUTE_MS, DAY_MS);
+    assert_eq!(time.now_ms(), day(0));
+}
+
+#[test]
+fn a_head_office_recovers_from_a_clock_that_was_ahead_with_a_new_licence() {
+    let licence = |serial| Licence { expires: "2027-12-31".parse().ok(), ..terms(serial, 2) };
+    let mut chain = Chain::new(&licence(1));
+    chain.wait(365 * DAY_MS);
+    chain.run(0, 1);
+    chain.pool.start();
+    chain.wait(-365 * DAY_MS);
+    assert_eq!(chain.install(&licence(1)), Err(Reason::Expired));
+    chain.install(&licence(2)).unwrap();
+    assert_eq!((chain.run(0, 2), chain.reason(), chain.pool.now_ms()), (2, None, START_MS));
+    assert!(chain.shares[0].until_ms < Some(day(32)));
+}
+
+#[test]
+fn the_ladder_steps_on_days_1_8_24_and_31() {
+    let ladder = [(1, Stage::Administrator), (7, Stage::Administrator), (8, Stage::Cashier), (23, Stage::Cashier)];
+    for (after_grace, last) in [(AfterGrace::Sell, Stage::Marked), (AfterGrace::Refuse, Stage::Refused)] {
+        let perpetual = Licence { after_grace, ..terms(1, 1) };
+        let ending = Licence { expires: Some(perpetual.issued), ..perpetual.clone() };
+        for (number, stage) in ladder.into_iter().chain([(24, Stage::Supervisor), (30, Stage::Supervisor), (31, last)])
+        {
+            let now_ms = day(number.into());
+            let expected = |reason| Some(Trouble { reason, stage, days_left: (number < 31).then(|| 31u32 - number) });
+            assert_eq!(trouble(&perpetual, None, day(0), now_ms), expected(Reason::Overdue));
+            assert_eq!(trouble(&ending, None, day(0), now_ms), expected(Reason::Expired));
+            assert_eq!(trouble(&ending, Some(day(0)), day(0), now_ms), expected(Reason::Removed));
+        }
+    }
+}
+
+#[test]
+fn expiry_is_announced_and_a_short_grace_does_not_shorten_an_outage() {
+    let licence = Licence { expires: "2027-03-16".parse().ok(), grace_days: 0, ..terms(1, 1) };
+    let on = |number| trouble(&licence, None, day(number), day(number)).map(|it| (it.reason, it.days_left));
+    let expiring = |days| Some((Reason::Expiring, Some(days)));
+    assert_eq!([0, 1, 15, 16].map(on), [None, expiring(15), expiring(1), Some((Reason::Expired, None))]);
+    assert_eq!(trouble(&licence, None, day(-30), day(0)).unwrap().stage, Stage::Supervisor);
+}
