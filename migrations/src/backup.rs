@@ -47,7 +47,7 @@ pub(crate) fn beside(file: &Path, end: &str) -> PathBuf {
 fn is_left_out(name: &str) -> bool {
     let ends = ["-wal", "-shm", ".lock", ".seen", ".new", ".log", ".log.1", ".csv", BEFORE_UPGRADE];
     ends.iter().any(|end| name.ends_with(end))
-        || ["node.state", "ballast", "training"].contains(&name)
+        || ["node.state", "ballast", "training", "exchange-spool"].contains(&name)
         || name.starts_with(REPLACED)
 }
 

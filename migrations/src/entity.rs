@@ -17,6 +17,8 @@ pub mod document_block;
 pub mod enrolment;
 pub mod inbox_cursor;
 pub mod incident;
+pub mod licence_state;
+pub mod licence_store;
 pub mod link_peer;
 pub mod link_refusal;
 pub mod mark;

@@ -29,7 +29,9 @@ pub mod m20261128_recovery;
 pub mod m20261129_months;
 pub mod m20261220_due;
 pub mod m20261225_account_terms;
+pub mod m20261225_exchange;
 pub mod m20261225_imports;
+pub mod m20261225_licence;
 pub mod m20261225_user_stores;
 pub mod m20261225_voids;
 pub mod months;
@@ -88,6 +90,8 @@ impl MigratorTrait for ServerMigrator {
             Box::new(m20261225_imports::Migration),
             Box::new(m20261225_user_stores::Migration),
             Box::new(m20261225_voids::Migration),
+            Box::new(m20261225_exchange::Migration),
+            Box::new(m20261225_licence::Migration),
         ]
     }
 }

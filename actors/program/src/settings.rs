@@ -45,6 +45,13 @@ impl Section {
 pub struct Sections(Vec<Decoded>);
 
 impl Sections {
+    /// For a node that is set up in code.
+    #[must_use]
+    pub fn with<S: Send + Sync + 'static>(mut self, section: S) -> Sections {
+        self.0.push(Arc::new(section));
+        self
+    }
+
     /// `None` if the settings leave it out.
     pub fn get<S: 'static>(&self) -> Option<&S> {
         self.0.iter().find_map(|section| section.downcast_ref())

@@ -1,0 +1,232 @@
+//! A batch: the documents of one outgoing file, kept in memory while they are few and on disk otherwise.
+
+use std::collections::HashMap;
+use std::fmt;
+use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use anyhow::ensure;
+use chrono::{DateTime, Datelike, FixedOffset, NaiveDate};
+use domain::ids::{StoreId, TillId};
+use messages::codec::{from_body, to_body};
+use messages::v1::document::Document;
+use messages::v1::receipt::Receipt;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+use tempfile::SpooledTempFile;
+use uuid::Uuid;
+
+const MEMORY_BYTES_MAX: usize = 4 << 20;
+
+/// Business days, both included.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Period {
+    pub from: NaiveDate,
+    pub to: NaiveDate,
+    /// Empty: all.
+    pub stores: Vec<String>,
+    /// Empty: all.
+    pub tills: Vec<u32>,
+}
+
+impl Period {
+    pub fn days(from: NaiveDate, to: NaiveDate) -> Period {
+        Period { from, to, stores: Vec::new(), tills: Vec::new() }
+    }
+
+    pub(crate) fn check(&self) -> anyhow::Result<()> {
+        ensure!(self.from <= self.to, "the period ends on {}, before it begins on {}", self.to, self.from);
+        ensure!(self.from.year() >= 1 && self.to.year() <= 9_999, "the period must lie within the years 1 to 9999");
+        Ok(())
+    }
+}
+
+impl fmt::Display for Period {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} – {}", self.from, self.to)?;
+        self.stores.iter().try_for_each(|store| write!(f, ", {store}"))?;
+        self.tills.iter().try_for_each(|till| write!(f, ", #{till}"))
+    }
+}
+
+/// A document with what the ledger knows about it.
+#[derive(Clone, Debug)]
+pub struct Item {
+    pub document: Document,
+    /// The place of a cash movement among those of its shift, from 1; 0 for other documents.
+    pub cash_number: u64,
+    /// What a return refers to, if this node has that sale.
+    pub sale: Option<Sale>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Sale {
+    pub store: StoreId,
+    pub till: TillId,
+    pub shift: u32,
+    pub sequence: u64,
+    pub business_day: NaiveDate,
+    pub at: DateTime<FixedOffset>,
+}
+
+impl Sale {
+    pub(crate) fn of(receipt: &Receipt) -> Sale {
+        let Receipt { till, shift, sequence, business_day, at, .. } = *receipt;
+        Sale { store: receipt.store.clone(), till, shift, sequence, business_day, at }
+    }
+}
+
+/// Documents by store, till and shift: the opening, receipts and cash movements, the closing.
+#[derive(Clone, Debug)]
+pub struct Batch {
+    /// A hash of the documents and, once the batch is queued, of its partner and number.
+    pub id: Uuid,
+    /// Its number in the partner's journal; 0 for a period that is exported on demand.
+    pub number: u64,
+    pub stream: &'static str,
+    pub count: u64,
+    /// The time of the latest document.
+    pub newest: Option<DateTime<FixedOffset>>,
+    frames: Frames,
+}
+
+impl Batch {
+    /// A batch in memory, as if the ledger held only `documents`.
+    pub fn of(stream: &'static str, documents: impl IntoIterator<Item = Document>) -> anyhow::Result<Batch> {
+        let (mut sales, mut movements) = (HashMap::new(), HashMap::new());
+        let items = documents.into_iter().map(|document| {
+            let (mut cash_number, mut sale) = (0, None);
+            if let Document::CashMoved(cash) = &document {
+                let shift = movements.entry((cash.store.clone(), cash.till, cash.shift));
+                cash_number = *shift.and_modify(|count| *count += 1).or_insert(1);
+            } else if let Document::ReceiptClosed(receipt) = &document {
+                sales.insert(receipt.uid, Sale::of(receipt));
+                sale = receipt.of.and_then(|uid| sales.get(&uid).cloned());
+            }
+            Ok(Item { document, cash_number, sale })
+        });
+        Batch::in_memory(stream, items)
+    }
+
+    pub(crate) fn in_memory(
+        stream: &'static str,
+        mut items: impl Iterator<Item = anyhow::Result<Item>>,
+    ) -> anyhow::Result<Batch> {
+        let mut builder = Builder::new(stream, SpooledTempFile::new(usize::MAX));
+        items.try_for_each(|item| builder.push(&item?))?;
+        Ok(builder.finish())
+    }
+
+    /// Unique, and fit for a file name. The labels of queued batches sort in the order of sending.
+    pub fn label(&self) -> String {
+        format!("{:08}-{:08x}", self.number, self.id.as_fields().0)
+    }
+
+    /// Every call starts from the first document.
+    pub fn items(&self) -> impl Iterator<Item = anyhow::Result<Item>> + Send + use<> {
+        let mut frames = BufReader::new(self.frames.clone());
+        (0..self.count).map(move |_| read_frame(&mut frames))
+    }
+
+    pub fn documents(&self) -> impl Iterator<Item = anyhow::Result<Document>> + Send + use<> {
+        self.items().map(|item| Ok(item?.document))
+    }
+
+    /// Each document with its [`Item::cash_number`].
+    pub fn numbered(&self) -> impl Iterator<Item = anyhow::Result<(u64, Document)>> + Send + use<> {
+        self.items().map(|item| item.map(|item| (item.cash_number, item.document)))
+    }
+
+    pub(crate) fn queued_as(self, partner: &str, number: i64) -> Batch {
+        let id = Uuid::new_v5(&self.id, format!("{partner}/{number}").as_bytes());
+        Batch { id, number: number.unsigned_abs(), ..self }
+    }
+
+    /// The documents, compressed for the journal.
+    pub(crate) fn pack(&self) -> io::Result<Vec<u8>> {
+        zstd::encode_all(self.frames.clone(), 1)
+    }
+
+    pub(crate) fn unpack(stream: &'static str, number: i64, id: Uuid, packed: &[u8]) -> anyhow::Result<Batch> {
+        let bytes = zstd::decode_all(packed)?;
+        let mut rest = bytes.as_slice();
+        let items = std::iter::from_fn(|| (!rest.is_empty()).then(|| read_frame(&mut rest)));
+        Ok(Batch { id, number: number.unsigned_abs(), ..Batch::in_memory(stream, items)? })
+    }
+}
+
+pub(crate) struct Builder {
+    pub(crate) stream: &'static str,
+    file: SpooledTempFile,
+    hash: Sha256,
+    count: u64,
+    newest: Option<DateTime<FixedOffset>>,
+}
+
+impl Builder {
+    fn new(stream: &'static str, file: SpooledTempFile) -> Builder {
+        Builder { stream, file, hash: Sha256::new(), count: 0, newest: None }
+    }
+
+    pub(crate) fn spooled(stream: &'static str, folder: &Path) -> Builder {
+        Builder::new(stream, SpooledTempFile::new_in(MEMORY_BYTES_MAX, folder))
+    }
+
+    pub(crate) fn push(&mut self, Item { document, cash_number, sale }: &Item) -> anyhow::Result<()> {
+        let mut frame = Vec::new();
+        for part in [to_body(&(document.type_id(), cash_number, sale)), document.to_body()] {
+            frame.extend(u32::try_from(part.len())?.to_le_bytes());
+            frame.extend(part);
+        }
+        self.file.write_all(&frame)?;
+        self.hash.update(&frame);
+        self.count += 1;
+        self.newest = self.newest.max(Some(time_of(document)));
+        Ok(())
+    }
+
+    pub(crate) fn finish(self) -> Batch {
+        let Builder { stream, file, hash, count, newest } = self;
+        let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, &hash.finalize());
+        Batch { id, number: 0, stream, count, newest, frames: Frames { file: Arc::new(Mutex::new(file)), position: 0 } }
+    }
+}
+
+/// A reader with its own position in a shared file.
+#[derive(Clone, Debug)]
+struct Frames {
+    file: Arc<Mutex<SpooledTempFile>>,
+    position: u64,
+}
+
+impl Read for Frames {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
+        file.seek(SeekFrom::Start(self.position))?;
+        file.read(buffer).inspect(|count| self.position += *count as u64)
+    }
+}
+
+fn read_frame(input: &mut impl Read) -> anyhow::Result<Item> {
+    let mut part = || {
+        let (mut length, mut bytes) = ([0; 4], Vec::new());
+        input.read_exact(&mut length)?;
+        input.by_ref().take(u32::from_le_bytes(length).into()).read_to_end(&mut bytes).map(|_| bytes)
+    };
+    let (type_id, cash_number, sale) = from_body(&part()?)?;
+    Ok(Item { document: Document::from_body(type_id, &part()?)?, cash_number, sale })
+}
+
+fn time_of(document: &Document) -> DateTime<FixedOffset> {
+    match document {
+        Document::ReceiptClosed(receipt) => receipt.at,
+        Document::ReceiptCancelled(cancelled) => cancelled.receipt.at,
+        Document::ReceiptParked(parked) => parked.receipt.at,
+        Document::ParkedRecalled(recalled) => recalled.at,
+        Document::ShiftOpened(opened) => opened.at,
+        Document::ShiftClosed(closed) => closed.at,
+        Document::CashMoved(moved) => moved.at,
+        Document::AuditNoted(noted) => noted.at,
+    }
+}

@@ -1,0 +1,162 @@
+//! The command `exchange` of a head office or a store server. It works whether or not the node is running.
+
+mod export;
+mod import;
+mod journal;
+mod progress;
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::sync::Arc;
+
+use anyhow::Context;
+use chrono::NaiveDate;
+use clap::builder::PossibleValuesParser;
+use clap::{Args, Subcommand};
+use messages::v1::exchange::Intake;
+use migrations::database::Database;
+use program::commands::Run;
+use serde_json::Value;
+
+use crate::batch::Period;
+use crate::format::{Format, Options};
+use crate::formats;
+use crate::settings::{PartnerSettings, Settings};
+
+/// The global arguments that say which node a command is for.
+pub trait Node: Args + 'static {
+    /// With `create` the database need not exist yet.
+    fn open(&self, create: bool) -> impl Future<Output = anyhow::Result<Opened>>;
+
+    fn intake(&self, opened: &Opened) -> impl Future<Output = anyhow::Result<Arc<dyn Intake>>>;
+}
+
+pub struct Opened {
+    pub database: Database,
+    /// The node's data folder.
+    pub folder: PathBuf,
+    pub settings: Settings,
+}
+
+#[derive(Subcommand)]
+pub enum ExchangeCommand<N: Node> {
+    /// Exchange goods and sales with a third-party back-office.
+    Exchange(Arguments<N>),
+}
+
+#[derive(Args)]
+pub struct Arguments<N: Node> {
+    #[command(flatten)]
+    node: N,
+    #[command(subcommand)]
+    verb: Verb,
+}
+
+#[derive(Subcommand)]
+enum Verb {
+    /// Write the receipts, cash movements and shifts of a period to a file.
+    Export(export::Export),
+    /// Take in goods, prices, cards or receipts from files.
+    Import(import::Import),
+    /// Show the state of all partners, or the journal of one. Exits with 1 if an exchange is failing.
+    Status(journal::Status),
+    /// Send a period to a partner again.
+    Resend(journal::Resend),
+    /// Give up a batch that a partner keeps refusing, so that later ones are sent.
+    Skip(journal::Skip),
+}
+
+impl<N: Node> Run for ExchangeCommand<N> {
+    async fn run(self) -> anyhow::Result<ExitCode> {
+        let ExchangeCommand::Exchange(Arguments { node, verb }) = self;
+        let opened = node.open(matches!(verb, Verb::Import(_))).await?;
+        match verb {
+            Verb::Export(export) => export.run(&opened).await,
+            Verb::Import(import) => import.run(&opened, &*node.intake(&opened).await?).await,
+            Verb::Status(status) => status.run(&opened).await,
+            Verb::Resend(resend) => resend.run(&opened).await,
+            Verb::Skip(skip) => skip.run(&opened).await,
+        }
+    }
+}
+
+#[derive(Args)]
+struct FormatChoice {
+    /// The format of the files.
+    #[arg(long, required_unless_present = "partner", value_parser = PossibleValuesParser::new(formats::names()))]
+    format: Option<String>,
+    /// Use the format, options and stores of this partner in the settings.
+    #[arg(long, conflicts_with = "format")]
+    partner: Option<String>,
+    /// An option of the format, such as encoding=utf-8; may be repeated.
+    #[arg(long = "option", value_name = "KEY=VALUE")]
+    options: Vec<String>,
+}
+
+impl FormatChoice {
+    fn resolve(&self, settings: &Settings) -> anyhow::Result<(PartnerSettings, Arc<dyn Format>)> {
+        let mut chosen = match &self.partner {
+            Some(name) => settings.0.get(name).cloned().with_context(|| {
+                format!("the settings have no [exchange.{name}]; check the name, and give the file with --config")
+            })?,
+            None => PartnerSettings { format: self.format.clone().unwrap_or_default(), ..PartnerSettings::default() },
+        };
+        for option in &self.options {
+            let (key, text) =
+                option.split_once('=').with_context(|| format!("--option {option}: expected KEY=VALUE"))?;
+            // "20" is a number or text, whichever the format takes.
+            set(&mut chosen.options, key, serde_json::from_str(text).unwrap_or_else(|_| text.into()));
+            let mut as_text = chosen.options.clone();
+            set(&mut as_text, key, text.into());
+            let is_valid = |options: &Options| formats::make(&chosen.format, options.clone()).is_ok();
+            if !is_valid(&chosen.options) && is_valid(&as_text) {
+                chosen.options = as_text;
+            }
+        }
+        let format = formats::make(&chosen.format, chosen.options.clone())?;
+        Ok((chosen, format))
+    }
+}
+
+/// Dots in `key` lead into tables.
+fn set(options: &mut Options, key: &str, value: Value) {
+    let (key, value) = match key.split_once('.') {
+        None => (key, value),
+        Some((table, rest)) => {
+            let mut inner = options.get(table).and_then(Value::as_object).cloned().unwrap_or_default();
+            set(&mut inner, rest, value);
+            (table, inner.into())
+        }
+    };
+    options.insert(key.to_owned(), value);
+}
+
+#[derive(Args)]
+struct PeriodChoice {
+    /// The first business day.
+    #[arg(long, value_name = "YYYY-MM-DD")]
+    from: NaiveDate,
+    /// The last business day; by default the first.
+    #[arg(long, value_name = "YYYY-MM-DD")]
+    to: Option<NaiveDate>,
+    /// Only this store; may be repeated.
+    #[arg(long = "store", value_name = "CODE")]
+    stores: Vec<String>,
+    /// Only the tills with this number; may be repeated.
+    #[arg(long = "till", value_name = "NUMBER")]
+    tills: Vec<u32>,
+}
+
+impl PeriodChoice {
+    /// Fails on a store that the ledger does not know: a typing error must not pass for a day without sales.
+    async fn resolve(self, opened: &Opened) -> anyhow::Result<Period> {
+        let every = PartnerSettings { foreign: true, ..PartnerSettings::default() };
+        let known = crate::source::tills(&opened.database.reader, &every, None).await?;
+        for store in &self.stores {
+            anyhow::ensure!(known.iter().any(|till| till.store == *store), "no store \"{store}\" has sent documents");
+        }
+        let period =
+            Period { from: self.from, to: self.to.unwrap_or(self.from), stores: self.stores, tills: self.tills };
+        period.check().map(|()| period)
+    }
+}

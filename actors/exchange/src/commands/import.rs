@@ -1,0 +1,123 @@
+//! `exchange import`: files in the order given, with every oddity as FILE:LINE: reason.
+
+use std::fs::File;
+use std::io::{Seek, Write};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use anyhow::{Context, bail, ensure};
+use chrono::Local;
+use clap::Args;
+use domain::vat::VatRate;
+use indicatif::ProgressBar;
+use messages::v1::exchange::{Incoming, Intake, IntakeError, Observer, Oddity};
+
+use super::{FormatChoice, Opened, progress};
+use crate::folder::Stamp;
+use crate::import::Reading;
+use crate::journal::one_line;
+
+#[derive(Args)]
+pub(super) struct Import {
+    /// A refused file changes nothing; the others are still imported, and the exit status is 1.
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    #[command(flatten)]
+    format: FormatChoice,
+    /// Only show what each file would change.
+    #[arg(long)]
+    preview: bool,
+    /// The VAT rate of new items that come without one; by default the commonest in the catalogue.
+    #[arg(long, value_name = "RATE")]
+    default_vat: Option<VatRate>,
+}
+
+impl Import {
+    pub(super) async fn run(self, opened: &Opened, intake: &dyn Intake) -> anyhow::Result<ExitCode> {
+        let (mut settings, format) = self.format.resolve(&opened.settings)?;
+        // The limit is for what partners send unattended.
+        settings.file_mb_max = u64::MAX;
+        self.files.iter().try_for_each(|path| open(path).map(drop))?;
+        let mut status = ExitCode::SUCCESS;
+        for path in &self.files {
+            let (file, name, bar) = (open(path)?, path.display().to_string(), ProgressBar::no_length());
+            let stamp = Stamp::of(&file.metadata()?);
+            progress::stage(&bar, format!("reading {name}"), Some(stamp.bytes));
+            let report = Arc::new(Report { name: name.clone(), bar: bar.clone(), is_read: AtomicBool::new(false) });
+            let (format, now) = (format.clone(), Local::now().naive_local());
+            let reading = Reading {
+                format,
+                settings: settings.clone(),
+                file: file.try_clone()?,
+                stamp,
+                now,
+                records: Arc::default(),
+            };
+            let incoming = Incoming {
+                name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(),
+                source: reading.into_source(),
+                preview: self.preview,
+                default_vat: self.default_vat.or(settings.default_vat),
+                observer: report.clone(),
+            };
+            // The reader's handle shares its position with this one.
+            let refresh = || {
+                if !report.is_read.load(Ordering::Relaxed) {
+                    bar.set_position((&file).stream_position().unwrap_or(0));
+                }
+            };
+            match progress::show(&bar, refresh, intake.take(incoming)).await {
+                Ok(outcome) if self.preview => {
+                    report.print(&format!("{name}: {outcome} (preview, nothing was changed)"))
+                }
+                Ok(outcome) => report.print(&format!("{name}: {outcome}")),
+                Err(IntakeError::Refused(why)) => {
+                    eprintln!("{} (file refused, nothing was changed)", report.line(&why));
+                    status = ExitCode::FAILURE;
+                }
+                Err(IntakeError::Unavailable(why)) => bail!("{name}: {why}"),
+            }
+        }
+        Ok(status)
+    }
+}
+
+fn open(path: &Path) -> anyhow::Result<File> {
+    let unreadable = || format!("cannot read {}", path.display());
+    ensure!(path.metadata().with_context(unreadable)?.is_file(), "{} is not a regular file", path.display());
+    File::open(path).with_context(unreadable)
+}
+
+struct Report {
+    name: String,
+    bar: ProgressBar,
+    is_read: AtomicBool,
+}
+
+impl Report {
+    fn line(&self, Oddity { line, reason }: &Oddity) -> String {
+        let place = if *line == 0 { String::new() } else { format!(":{line}") };
+        format!("{}{place}: {}", self.name, one_line(reason))
+    }
+
+    /// A closed pipe must not stop an import half-way.
+    fn print(&self, line: &str) {
+        self.bar.suspend(|| writeln!(std::io::stdout(), "{line}")).ok();
+    }
+}
+
+impl Observer for Report {
+    fn oddity(&self, oddity: Oddity) {
+        self.print(&self.line(&oddity));
+    }
+
+    fn progress(&self, done: u64, total: u64) {
+        if !self.is_read.swap(true, Ordering::Relaxed) {
+            progress::stage(&self.bar, format!("processing {}", self.name), Some(total));
+        }
+        self.bar.set_length(total);
+        self.bar.set_position(done);
+    }
+}

@@ -1,0 +1,131 @@
+//! `exchange status`, `resend` and `skip`. They reach the running node through its journal.
+
+use std::collections::BTreeSet;
+use std::io::Write;
+use std::process::ExitCode;
+
+use anyhow::{Context, ensure};
+use chrono::{DateTime, Local};
+use clap::Args;
+use runtime::clock::Clock;
+use sea_orm::ConnectionTrait;
+
+use super::{Opened, PeriodChoice};
+use crate::journal::{Entry, Journal, State, sql};
+
+#[derive(Args)]
+pub(super) struct Status {
+    /// Also list this partner's journal, newest first.
+    partner: Option<String>,
+    /// How many entries to list.
+    #[arg(long, default_value_t = 20)]
+    last: u64,
+    /// Show only this entry, with its oddities.
+    #[arg(long, value_name = "NUMBER", requires = "partner")]
+    entry: Option<i64>,
+}
+
+impl Status {
+    pub(super) async fn run(self, opened: &Opened) -> anyhow::Result<ExitCode> {
+        let (mut out, mut exit) = (std::io::stdout(), ExitCode::SUCCESS);
+        let journals = journals(opened, self.partner.as_ref()).await?;
+        if journals.is_empty() {
+            writeln!(out, "No partners. Add a table [exchange.NAME] to the settings.")?;
+        }
+        for journal in journals {
+            let (name, status) = (&journal.partner, journal.status().await?);
+            let (sent, received) = (time(status.last_sent_ms), time(status.last_received_ms));
+            writeln!(out, "{name}: last sent {sent}, last received {received}, {} waiting", status.waiting)?;
+            if !status.is_running {
+                writeln!(out, "  not running")?;
+            }
+            if let Some(error) = status.error {
+                let retry = status.retry_ms.map(|_| format!("; next attempt {}", time(status.retry_ms)));
+                writeln!(out, "  failing: {error}{}", retry.unwrap_or_default())?;
+                exit = ExitCode::FAILURE;
+            }
+            if let Some(last) = journal.newest("kind = 'import'", &[]).await?.filter(|last| last.state == State::Failed)
+            {
+                writeln!(out, "  the last import failed: {}: {}", last.name, last.answer)?;
+                exit = ExitCode::FAILURE;
+            }
+            if let Some(number) = self.entry {
+                let entry = journal.newest("number = $2", &[number.into()]).await?;
+                let entry = entry.with_context(|| format!("the journal has no entry {number}"))?;
+                writeln!(out, "{}", row(&entry))?;
+                entry
+                    .oddities
+                    .iter()
+                    .try_for_each(|(line, reason)| writeln!(out, "{}:{line}: {reason}", entry.name))?;
+            } else if self.partner.is_some() {
+                journal.page(None, self.last).await?.iter().try_for_each(|entry| writeln!(out, "{}", row(entry)))?;
+            }
+        }
+        Ok(exit)
+    }
+}
+
+fn row(Entry { number, kind, state, count, name, answer, updated_ms, oddity_count, .. }: &Entry) -> String {
+    let oddities = if *oddity_count > 0 { format!("; oddities: {oddity_count}") } else { String::new() };
+    format!("{number:>6}  {}  {kind:<6}  {state:<8}  {count:>7}  {name}  {answer}{oddities}", time(Some(*updated_ms)))
+}
+
+fn time(at_ms: Option<i64>) -> String {
+    let at = at_ms.and_then(DateTime::from_timestamp_millis);
+    at.map_or("never".to_owned(), |at| at.with_timezone(&Local).format("%F %T").to_string())
+}
+
+#[derive(Args)]
+pub(super) struct Resend {
+    /// The NAME of its table in the settings.
+    partner: String,
+    #[command(flatten)]
+    period: PeriodChoice,
+}
+
+impl Resend {
+    pub(super) async fn run(self, opened: &Opened) -> anyhow::Result<ExitCode> {
+        let (name, period) = (&self.partner, self.period.resolve(opened).await?);
+        let receives = opened.settings.0.get(name).is_none_or(|partner| partner.to.is_some() || partner.user.is_some());
+        ensure!(receives, "nothing is sent to {name}: it has neither `to` nor `user`");
+        for journal in journals(opened, Some(name)).await? {
+            journal.resend(&period, "the command line").await?;
+        }
+        println!("{period} is queued for {name}. The running node sends it; see `exchange status {name}`.");
+        Ok(ExitCode::SUCCESS)
+    }
+}
+
+#[derive(Args)]
+pub(super) struct Skip {
+    /// The NAME of its table in the settings.
+    partner: String,
+    /// The number of the entry, as `exchange status PARTNER` shows it.
+    number: i64,
+}
+
+impl Skip {
+    pub(super) async fn run(self, opened: &Opened) -> anyhow::Result<ExitCode> {
+        for journal in journals(opened, Some(&self.partner)).await? {
+            journal.skip(self.number, "the command line").await?;
+        }
+        println!("Entry {} is skipped. To send its documents later, resend their days.", self.number);
+        Ok(ExitCode::SUCCESS)
+    }
+}
+
+/// Of the partners in the settings or, without any, of those that the database knows.
+async fn journals(opened: &Opened, only: Option<&String>) -> anyhow::Result<Vec<Journal>> {
+    let (reader, mut names) = (&opened.database.reader, BTreeSet::from_iter(opened.settings.0.keys().cloned()));
+    if names.is_empty() {
+        for row in reader.query_all_raw(sql(reader, "SELECT partner FROM exchange_partner", [])).await? {
+            names.insert(row.try_get_by_index(0)?);
+        }
+    }
+    if let Some(only) = only {
+        ensure!(names.contains(only), "unknown partner \"{only}\"; `exchange status` lists them");
+        names.retain(|name| name == only);
+    }
+    let journal = |partner| Journal { partner, database: opened.database.clone(), clock: Clock::system() };
+    Ok(names.into_iter().map(journal).collect())
+}

@@ -1,0 +1,29 @@
+//! The list of formats.
+
+pub mod commerceml;
+pub mod frontol;
+pub mod mapped;
+pub mod poslog;
+pub mod set_retail;
+
+use std::sync::Arc;
+
+use anyhow::Context;
+
+use crate::format::{Format, Kind, Options};
+use crate::transit;
+
+pub fn all() -> Vec<Kind> {
+    vec![frontol::KIND, set_retail::KIND, poslog::KIND, commerceml::KIND, transit::KIND, mapped::CSV, mapped::JSON]
+}
+
+pub fn names() -> Vec<&'static str> {
+    all().iter().map(|kind| kind.name).collect()
+}
+
+/// Fails on an unknown name and on invalid options.
+pub fn make(name: &str, options: Options) -> anyhow::Result<Arc<dyn Format>> {
+    let kind = all().into_iter().find(|kind| kind.name == name);
+    let kind = kind.with_context(|| format!("unknown format \"{name}\", expected one of {}", names().join(", ")))?;
+    (kind.make)(options).with_context(|| format!("options of the format {name}"))
+}

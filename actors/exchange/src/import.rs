@@ -1,0 +1,248 @@
+//! Passes a partner's files to the node's port, one at a time and each once (EX-3).
+
+use std::fs::File;
+use std::io::{Read, Seek};
+use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use anyhow::{Context, bail, ensure};
+use chrono::NaiveDateTime;
+use data_encoding::HEXLOWER;
+use messages::v1::exchange::{self as port, IntakeError, Observer, Oddity, Record};
+use sea_orm::ConnectionTrait;
+use sha2::{Digest, Sha256};
+
+use crate::folder::Stamp;
+use crate::format::{Format, Sink};
+use crate::journal::{Entry, OPEN, State, one_line};
+use crate::partner::{Partner, blocking};
+use crate::settings::PartnerSettings;
+
+const ODDITIES_KEPT: usize = 1_000;
+/// A running import stores its progress, which also tells it from one whose process died.
+const HEARTBEAT_EVERY: Duration = Duration::from_secs(2);
+const ABANDONED_AFTER_MS: i64 = 60_000;
+
+impl Partner {
+    /// Import `file` from its start, and return the entry: done, repeated, or failed if the file is refused. A file is
+    /// repeated if it equals the previous one, or an earlier one with the same `key`. After an error, try again.
+    pub async fn import(&self, name: &str, key: Option<&str>, file: File) -> anyhow::Result<Entry> {
+        let (entry, stamp) = self.register(name, key.unwrap_or_default(), &file).await?;
+        self.complete(entry, file, stamp).await
+    }
+
+    /// Like [`Partner::import`], in the background. While the queue is full it waits, up to the timeout.
+    pub async fn submit(&self, name: &str, key: &str, file: File) -> anyhow::Result<()> {
+        let place = self.in_time(async { Ok(self.submitted.clone().acquire_owned().await?) }).await;
+        let place = place.context("too many imports are waiting")?;
+        let ((entry, stamp), partner) = (self.register(name, key, &file).await?, self.clone());
+        actix_web::rt::spawn(async move {
+            if let Err(error) = partner.complete(entry, file, stamp).await {
+                tracing::warn!(partner = partner.name, error = format!("{error:#}"), "import failed");
+            }
+            drop(place);
+        });
+        Ok(())
+    }
+
+    /// The latest import with this key.
+    pub async fn import_state(&self, key: &str) -> anyhow::Result<Option<Entry>> {
+        self.journal.newest("kind = 'import' AND tag = $2", &[one_line(key).into()]).await
+    }
+
+    /// Covers the settings that decide how the file is read: under other ones it is another import.
+    pub(crate) async fn digest(&self, file: &File) -> anyhow::Result<String> {
+        let PartnerSettings { format, options, default_vat, stores, .. } = &self.settings;
+        let mut options = serde_json::Value::from(options.clone());
+        options.sort_all_objects();
+        let mut hash = Sha256::new_with_prefix(serde_json::to_vec(&(format, options, default_vat, stores))?);
+        let (mut file, limit) = (file.try_clone()?, self.settings.file_bytes_max());
+        blocking(move || {
+            file.rewind()?;
+            let (mut input, mut buffer) = (file.take(limit.saturating_add(1)), vec![0; 1 << 16]);
+            while let count @ 1.. = input.read(&mut buffer)? {
+                hash.update(&buffer[..count]);
+            }
+            Ok(HEXLOWER.encode(&hash.finalize()))
+        })
+        .await
+    }
+
+    async fn register(&self, name: &str, key: &str, file: &File) -> anyhow::Result<(Entry, Stamp)> {
+        let stamp = Stamp::of(&file.metadata()?);
+        let (name, tag, digest) = (one_line(name), one_line(key), self.digest(file).await?);
+        let last = self.journal.newest("kind = 'import'", &[]).await?.filter(|last| {
+            matches!(last.state, State::Failed | State::Repeated)
+                && (&last.name, &last.tag, &last.digest) == (&name, &tag, &digest)
+        });
+        let entry = Entry { state: State::Working, name, tag, digest, attempts: 1, ..Entry::default() };
+        let Some(Entry { number, created_ms, attempts, .. }) = last else {
+            return Ok((self.journal.add(entry, None).await?, stamp));
+        };
+        // Retries share one entry, so that they do not flood the journal.
+        let entry = Entry { number, created_ms, updated_ms: self.clock.now_ms(), attempts: attempts + 1, ..entry };
+        self.journal.update(&entry).await?;
+        Ok((entry, stamp))
+    }
+
+    async fn complete(&self, mut entry: Entry, file: File, stamp: Stamp) -> anyhow::Result<Entry> {
+        let (format, settings, now) = (self.format.clone(), self.settings.clone(), self.clock.now().naive_local());
+        let reading = Reading { format, settings, file, stamp, now, records: Arc::default() };
+        let heartbeat = self.heartbeat(entry.number, reading.records.clone());
+        let work = async {
+            let _turn = self.importing.lock().await;
+            let applied = self.apply(&mut entry, reading).await;
+            if let Err(error) = &applied {
+                (entry.state, entry.answer) = (State::Failed, format!("{error:#}"));
+            }
+            self.journal.update(&entry).await?;
+            applied.map(|()| entry)
+        };
+        tokio::select! {
+            done = work => done,
+            never = heartbeat => match never {},
+        }
+    }
+
+    async fn apply(&self, entry: &mut Entry, reading: Reading) -> anyhow::Result<()> {
+        if let Some(first) = self.original(entry).await? {
+            (entry.state, entry.count) = (State::Repeated, first.count);
+            (entry.oddities, entry.oddity_count) = (first.oddities, first.oddity_count);
+            entry.answer = match first.state {
+                State::Done => format!("already imported as entry {} ({})", first.number, first.answer),
+                _ => first.answer,
+            };
+            return Ok(());
+        }
+        let oddities = Arc::new(Oddities::default());
+        let incoming = port::Incoming {
+            name: format!("{}: {}", self.name, entry.name),
+            source: reading.into_source(),
+            preview: false,
+            default_vat: self.settings.default_vat,
+            observer: oddities.clone(),
+        };
+        let taken = self.intake.take(incoming).await;
+        (entry.oddities, entry.oddity_count) = oddities.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        match taken {
+            Ok(outcome) => {
+                (entry.state, entry.count, entry.answer) =
+                    (State::Done, outcome.records.try_into()?, outcome.to_string());
+            }
+            Err(IntakeError::Refused(why)) => {
+                entry.state = State::Failed;
+                entry.answer = one_line(&if why.line == 0 { why.reason } else { why.to_string() });
+                tracing::warn!(partner = self.name, file = entry.name, reason = entry.answer, "file refused");
+            }
+            Err(IntakeError::Unavailable(why)) => bail!("{} cannot be imported now: {why}", entry.name),
+        }
+        Ok(())
+    }
+
+    /// The import that `entry` repeats. Without a key only the previous one counts: prices A, B, A must end at A.
+    async fn original(&self, entry: &Entry) -> anyhow::Result<Option<Entry>> {
+        let previous = "kind = 'import' AND state <> 'repeated' AND number < $2";
+        let previous = self.journal.newest(previous, &[entry.number.into()]).await?;
+        let previous = previous.filter(|previous| previous.state == State::Done && previous.digest == entry.digest);
+        if previous.is_some() || entry.tag.is_empty() {
+            return Ok(previous);
+        }
+        let same_key = "kind = 'import' AND state IN ('done', 'repeated') AND tag = $2";
+        let same_key = self.journal.newest(same_key, &[entry.tag.as_str().into()]).await?;
+        Ok(same_key.filter(|earlier| earlier.digest == entry.digest))
+    }
+
+    async fn heartbeat(&self, number: i64, records: Arc<AtomicI64>) -> std::convert::Infallible {
+        loop {
+            tokio::time::sleep(HEARTBEAT_EVERY).await;
+            let touch = "UPDATE exchange_entry SET updated_ms = $3, count = $4 \
+                         WHERE partner = $1 AND number = $2 AND state = 'working'";
+            let values = [number, self.clock.now_ms(), records.load(Ordering::Relaxed)];
+            let touch = self.journal.sql(touch, &values.map(Into::into));
+            if let Err(error) = self.journal.database.writer.execute_raw(touch).await {
+                tracing::warn!(partner = self.name, %error, "heartbeat of an import was not stored");
+            }
+        }
+    }
+
+    /// Mark the imports of a process that died as failed, so that their partner sends them again.
+    pub(crate) async fn fail_abandoned(&self) -> anyhow::Result<()> {
+        let text = format!(
+            "UPDATE exchange_entry SET state = 'failed', answer = 'interrupted by a restart' \
+             WHERE partner = $1 AND {OPEN} AND kind = 'import' AND ABS(updated_ms - $2) > {ABANDONED_AFTER_MS}"
+        );
+        self.journal.database.writer.execute_raw(self.journal.sql(&text, &[self.clock.now_ms().into()])).await?;
+        Ok(())
+    }
+}
+
+/// One reading of a file by its format.
+pub(crate) struct Reading {
+    pub(crate) format: Arc<dyn Format>,
+    pub(crate) settings: PartnerSettings,
+    pub(crate) file: File,
+    /// The file is refused if it no longer has this stamp at the end.
+    pub(crate) stamp: Stamp,
+    pub(crate) now: NaiveDateTime,
+    /// How many were read so far.
+    pub(crate) records: Arc<AtomicI64>,
+}
+
+impl Reading {
+    pub(crate) fn into_source(self) -> port::Source {
+        let refusal =
+            |error: anyhow::Error| error.downcast().unwrap_or_else(|error| Oddity::new(0, format!("{error:#}")));
+        Box::new(move |sink| self.read(sink).map_err(refusal))
+    }
+
+    fn read(&self, sink: &mut dyn port::Sink) -> anyhow::Result<()> {
+        let (settings, mut file) = (&self.settings, self.file.try_clone()?);
+        ensure!(self.stamp.bytes <= settings.file_bytes_max(), "the file is larger than {} MB", settings.file_mb_max);
+        file.rewind()?;
+        self.format.read(file, &mut Forward { sink, reading: self })?;
+        ensure!(Stamp::of(&self.file.metadata()?) == self.stamp, "the file changed while it was read");
+        Ok(())
+    }
+}
+
+/// Passes records on to the port, except receipts of stores that are not the partner's.
+struct Forward<'a> {
+    sink: &'a mut dyn port::Sink,
+    reading: &'a Reading,
+}
+
+impl Sink for Forward<'_> {
+    fn record(&mut self, line: u64, record: Record) -> anyhow::Result<()> {
+        self.reading.records.fetch_add(1, Ordering::Relaxed);
+        match record {
+            Record::Receipt(foreign) if !self.reading.settings.has_store(foreign.receipt.store.as_str()) => {
+                self.oddity(line, format!("receipt skipped: {} is not a store of this partner", foreign.receipt.store));
+            }
+            record => self.sink.record(line, record),
+        }
+        Ok(())
+    }
+
+    fn oddity(&mut self, line: u64, reason: String) {
+        self.sink.oddity(line, reason);
+    }
+
+    fn now(&self) -> NaiveDateTime {
+        self.reading.now
+    }
+}
+
+/// The first oddities of a file, and the number of all.
+#[derive(Default)]
+struct Oddities(Mutex<(Vec<(u64, String)>, i64)>);
+
+impl Observer for Oddities {
+    fn oddity(&self, oddity: Oddity) {
+        let (kept, count) = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        *count += 1;
+        if kept.len() < ODDITIES_KEPT {
+            kept.push((oddity.line, one_line(&oddity.reason)));
+        }
+    }
+}

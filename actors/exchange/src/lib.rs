@@ -1,0 +1,37 @@
+//! Exchange with third-party back-offices: goods, prices and cards come in, receipts and shifts go out.
+//!
+//! A [`format::Format`] turns bytes into records and documents into bytes. A [`partner::Partner`] does the rest: it cuts
+//! the ledger into batches, delivers them, takes files in, and keeps a journal of both.
+//!
+//! Invariants:
+//! - EX-1 Every document that a partner's format takes is in exactly one scheduled batch, however late it arrives.
+//! - EX-2 A batch never changes, and keeps its id on every attempt. It appears in a folder exactly once.
+//! - EX-3 A file that cannot be read to its end changes nothing, and a repeated one is not applied again.
+//!
+//! Must never: slow down the ingest of receipts, or write goods, accounts or the ledger other than through the node's
+//! port.
+
+mod amounts;
+pub mod batch;
+pub mod commands;
+mod cursor;
+mod cut;
+mod export;
+pub mod folder;
+mod foreign;
+pub mod format;
+pub mod formats;
+pub mod http;
+mod import;
+mod inbox;
+pub mod journal;
+pub mod pages;
+pub mod partner;
+pub mod serve;
+pub mod settings;
+pub mod soap;
+mod source;
+pub mod transit;
+pub mod tree;
+mod values;
+pub mod xml;

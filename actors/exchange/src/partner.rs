@@ -1,0 +1,194 @@
+//! The partners of a node, as its actors, pages and routes share them.
+
+use std::any::Any;
+use std::fs::File;
+use std::io::{self, BufWriter, Seek, Write};
+use std::ops::Deref;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::Context;
+use messages::v1::exchange::Intake;
+use migrations::database::Database;
+use runtime::clock::Clock;
+use tokio::sync::{Mutex, Semaphore};
+use web::throttle::Throttle;
+
+use crate::batch::{Batch, Period};
+use crate::format::Format;
+use crate::formats;
+use crate::inbox::Inbox;
+use crate::journal::{Entry, Journal, Status};
+use crate::settings::{PartnerSettings, Settings};
+
+/// Imports of one partner that may wait for their turn in the background.
+const SUBMITTED_MAX: usize = 64;
+
+#[derive(Clone)]
+pub struct Exchange {
+    pub clock: Clock,
+    pub(crate) throttle: Arc<Throttle>,
+    partners: Arc<[Partner]>,
+}
+
+impl Exchange {
+    /// Creates the partners' spools in the node's data `folder`. Nothing runs until [`crate::tree`] starts the actors.
+    pub fn new(
+        settings: &Settings,
+        database: &Database,
+        folder: &Path,
+        clock: &Clock,
+        intake: &Arc<dyn Intake>,
+    ) -> anyhow::Result<Exchange> {
+        let partners = settings.0.iter().map(|(name, settings)| {
+            let spool = folder.join("exchange-spool").join(name);
+            std::fs::create_dir_all(&spool).with_context(|| format!("cannot create {}", spool.display()))?;
+            anyhow::Ok(Partner(Arc::new(Shared {
+                name: name.clone(),
+                settings: settings.clone(),
+                format: formats::make(&settings.format, settings.options.clone())?,
+                clock: clock.clone(),
+                spool,
+                journal: Journal { partner: name.clone(), database: database.clone(), clock: clock.clone() },
+                intake: intake.clone(),
+                sending: Mutex::default(),
+                importing: Mutex::default(),
+                inbox: Mutex::default(),
+                submitted: Arc::new(Semaphore::new(SUBMITTED_MAX)),
+                folders: Arc::new(Semaphore::new(1)),
+            })))
+        });
+        Ok(Exchange { clock: clock.clone(), throttle: Arc::default(), partners: partners.collect::<Result<_, _>>()? })
+    }
+
+    /// Sorted by name.
+    pub fn partners(&self) -> &[Partner] {
+        &self.partners
+    }
+
+    pub fn partner(&self, name: &str) -> Option<&Partner> {
+        self.partners.iter().find(|partner| partner.name == name)
+    }
+}
+
+/// A handle that is cheap to clone.
+#[derive(Clone)]
+pub struct Partner(Arc<Shared>);
+
+pub struct Shared {
+    pub name: String,
+    pub settings: PartnerSettings,
+    pub format: Arc<dyn Format>,
+    pub clock: Clock,
+    /// A scratch folder. What lies there unchanged for a day is deleted.
+    pub spool: PathBuf,
+    pub(crate) journal: Journal,
+    pub(crate) intake: Arc<dyn Intake>,
+    pub(crate) sending: Mutex<()>,
+    pub(crate) importing: Mutex<()>,
+    pub(crate) inbox: Mutex<Inbox>,
+    pub(crate) submitted: Arc<Semaphore>,
+    folders: Arc<Semaphore>,
+}
+
+impl Deref for Partner {
+    type Target = Shared;
+
+    fn deref(&self) -> &Shared {
+        &self.0
+    }
+}
+
+impl Partner {
+    /// The partner's format, if it is an `F`.
+    pub fn options<F: Format>(&self) -> Option<&F> {
+        (&*self.format as &dyn Any).downcast_ref()
+    }
+
+    /// A file without a name, which disappears when it is closed.
+    pub fn temp_file(&self) -> io::Result<File> {
+        tempfile::tempfile_in(&self.spool)
+    }
+
+    /// `batch` in the partner's format, ready to be read.
+    pub async fn render(&self, batch: &Batch) -> anyhow::Result<File> {
+        let (partner, batch) = (self.clone(), batch.clone());
+        blocking(move || {
+            let mut file = partner.temp_file()?;
+            write(&*partner.format, &batch, &file)?;
+            file.rewind()?;
+            Ok(file)
+        })
+        .await
+    }
+
+    /// Like [`Partner::render`], for queued batches: they fit in memory.
+    pub async fn bytes(&self, batch: &Batch) -> anyhow::Result<Vec<u8>> {
+        let (format, batch, mut bytes) = (self.format.clone(), batch.clone(), Vec::new());
+        blocking(move || format.write(&batch, &mut bytes).map(|()| bytes)).await
+    }
+
+    pub async fn status(&self) -> anyhow::Result<Status> {
+        self.journal.status().await
+    }
+
+    /// Entries with numbers below `before`, newest first.
+    pub async fn journal(&self, before: Option<i64>, limit: u64) -> anyhow::Result<Vec<Entry>> {
+        self.journal.page(before, limit).await
+    }
+
+    pub async fn entry(&self, number: i64) -> anyhow::Result<Option<Entry>> {
+        self.journal.newest("number = $2", &[number.into()]).await
+    }
+
+    /// Queue `period` again, in new batches. `by` names the person for the journal.
+    pub async fn resend(&self, period: &Period, by: &str) -> anyhow::Result<()> {
+        self.journal.resend(period, by).await
+    }
+
+    /// Give up a queued batch or period, so that those behind it are sent. Only a resend brings its documents back.
+    pub async fn skip(&self, number: i64, by: &str) -> anyhow::Result<()> {
+        self.journal.skip(number, by).await
+    }
+
+    /// Have the actor, in whichever process it works, exchange without waiting for its schedule or back-off.
+    pub async fn run_now(&self) -> anyhow::Result<()> {
+        self.journal.ask_for_run().await
+    }
+
+    /// Work on the partner's folders under its timeout. One call runs at a time, so a network share that hangs holds
+    /// one thread, and a call that was given up cannot overlap the next.
+    pub(crate) async fn on_disk<T: Send + 'static>(
+        &self,
+        path: &Path,
+        work: impl FnOnce(&dyn Format, &Path) -> anyhow::Result<T> + Send + 'static,
+    ) -> anyhow::Result<T> {
+        let (format, owned) = (self.format.clone(), path.to_owned());
+        let done = self.in_time(async {
+            let permit = self.folders.clone().acquire_owned().await?;
+            blocking(move || {
+                let _permit = permit;
+                work(&*format, &owned)
+            })
+            .await
+        });
+        done.await.with_context(|| path.display().to_string())
+    }
+
+    pub(crate) async fn in_time<T>(&self, work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+        let done = tokio::time::timeout(self.settings.timeout(), work).await.ok();
+        done.with_context(|| format!("no answer within {} s", self.settings.timeout_s))?
+    }
+}
+
+pub(crate) async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> anyhow::Result<T> + Send + 'static,
+) -> anyhow::Result<T> {
+    tokio::task::spawn_blocking(work).await?
+}
+
+pub(crate) fn write(format: &dyn Format, batch: &Batch, out: impl Write) -> anyhow::Result<()> {
+    let mut out = BufWriter::with_capacity(1 << 16, out);
+    format.write(batch, &mut out)?;
+    Ok(out.flush()?)
+}

@@ -1,0 +1,120 @@
+//! What the routes of formats share: who is calling, and bodies that stream to and from disk.
+
+use std::fs::File;
+use std::io::{Seek, SeekFrom};
+
+use actix_web::body::{BodyStream, MessageBody};
+use actix_web::error::{ErrorPayloadTooLarge, ErrorRequestTimeout, InternalError};
+use actix_web::http::header::{AUTHORIZATION, RETRY_AFTER, WWW_AUTHENTICATE};
+use actix_web::web::{Data, Payload};
+use actix_web::{Error, HttpRequest, HttpResponse, HttpResponseBuilder};
+use data_encoding::{BASE64, HEXLOWER};
+use futures_util::{StreamExt, TryStreamExt};
+use ring::hmac;
+use sha2::{Digest, Sha256};
+use tokio::io::AsyncWriteExt;
+use tokio::time::{Instant, timeout_at};
+use tokio_util::codec::{BytesCodec, FramedRead};
+
+use crate::http::TRANSFER_WITHIN;
+use crate::partner::{Exchange, Partner};
+
+/// The name of the cookie that carries a [`session`].
+pub const COOKIE: &str = "openstore_exchange";
+const DAY_MS: i64 = 86_400_000;
+
+/// The partner of this format whose Basic credentials or session the request has. Otherwise 401, or 429 after several
+/// wrong attempts.
+pub fn caller(request: &HttpRequest, format: &str) -> Result<Partner, Error> {
+    let unknown = || {
+        let challenge = (WWW_AUTHENTICATE, "Basic realm=\"exchange\", charset=\"UTF-8\"");
+        refusal(HttpResponse::Unauthorized().insert_header(challenge), "wrong or missing user name and password")
+    };
+    let (credentials, cookie) = (basic(request), request.cookie(COOKIE));
+    // Clients first ask without credentials, which is no guess.
+    let exchange = request.app_data::<Data<Exchange>>().filter(|_| credentials.is_some() || cookie.is_some());
+    let exchange = exchange.ok_or_else(unknown)?;
+    let named = exchange.partners().iter().filter(|partner| partner.settings.format == format).find_map(|partner| {
+        let (user, password) = partner.settings.user.as_ref().zip(partner.settings.password.as_ref())?;
+        let is_right = match &credentials {
+            Some(pair) => is_same(pair.strip_prefix(format!("{user}:").as_bytes())?, password),
+            None => {
+                let given = cookie.as_ref()?.value().strip_prefix(&format!("{}.", partner.name))?;
+                [0, 1].iter().any(|days_ago| is_same(given.as_bytes(), &signature(partner, *days_ago)))
+            }
+        };
+        Some((partner, is_right))
+    });
+    let address = request.peer_addr().map(|address| address.ip().to_string()).unwrap_or_default();
+    let key = format!("{address} {}", named.map_or("", |(partner, _)| &partner.name));
+    let wait = exchange.throttle.wait(&key);
+    if !wait.is_zero() {
+        let retry = (RETRY_AFTER, wait.as_secs() + 1);
+        return Err(refusal(HttpResponse::TooManyRequests().insert_header(retry), "too many wrong passwords"));
+    }
+    let Some((partner, true)) = named else {
+        exchange.throttle.wrong(&key);
+        tracing::warn!(address, format, "wrong credentials of a partner");
+        return Err(unknown());
+    };
+    exchange.throttle.right(&key);
+    Ok(partner.clone())
+}
+
+/// The value of [`COOKIE`]. Every process accepts it until the end of the next day, or a change of the password.
+pub fn session(partner: &Partner) -> String {
+    format!("{}.{}", partner.name, signature(partner, 0))
+}
+
+fn signature(partner: &Partner, days_ago: i64) -> String {
+    let key = hmac::Key::new(hmac::HMAC_SHA256, partner.settings.password.as_deref().unwrap_or_default().as_bytes());
+    let text = format!("{} {}", partner.name, partner.clock.now_ms() / DAY_MS - days_ago);
+    HEXLOWER.encode(hmac::sign(&key, text.as_bytes()).as_ref())
+}
+
+fn basic(request: &HttpRequest) -> Option<Vec<u8>> {
+    let (scheme, encoded) = request.headers().get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
+    BASE64.decode(encoded.trim().as_bytes()).ok().filter(|_| scheme.eq_ignore_ascii_case("basic"))
+}
+
+/// Compares hashes, so that the time taken says nothing about the secret.
+fn is_same(given: &[u8], secret: &str) -> bool {
+    Sha256::digest(given) == Sha256::digest(secret)
+}
+
+fn refusal(response: &mut HttpResponseBuilder, text: &'static str) -> Error {
+    InternalError::from_response(text, response.content_type("text/plain").body(text)).into()
+}
+
+/// Append a request's body to `file`, and return how many bytes it had. 413 if the file outgrows the partner's limit,
+/// 408 if the body stalls; after any error the file is as before.
+pub async fn receive(partner: &Partner, mut payload: Payload, file: &mut File) -> Result<u64, Error> {
+    let (settings, deadline) = (&partner.settings, Instant::now() + TRANSFER_WITHIN);
+    let (before, mut out) = (file.seek(SeekFrom::End(0))?, tokio::fs::File::from_std(file.try_clone()?));
+    let copy = async {
+        let mut bytes = 0;
+        loop {
+            let next = timeout_at(deadline.min(Instant::now() + settings.timeout()), payload.next()).await;
+            let Some(chunk) = next.map_err(|_| ErrorRequestTimeout("the body arrives too slowly"))? else { break };
+            let chunk = chunk?;
+            bytes += chunk.len() as u64;
+            if before + bytes > settings.file_bytes_max() {
+                return Err(ErrorPayloadTooLarge(format!("the file is larger than {} MB", settings.file_mb_max)));
+            }
+            out.write_all(&chunk).await?;
+        }
+        out.flush().await?;
+        Ok(bytes)
+    };
+    let received = copy.await;
+    if received.is_err() {
+        out.set_len(before).await?;
+    }
+    received
+}
+
+/// The rest of `file` as the body of a response.
+pub fn body(file: File) -> impl MessageBody {
+    let chunks = FramedRead::with_capacity(tokio::fs::File::from_std(file), BytesCodec::new(), 1 << 16);
+    BodyStream::new(chunks.map_ok(bytes::BytesMut::freeze))
+}

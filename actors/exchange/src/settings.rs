@@ -1,0 +1,208 @@
+//! The tables `[exchange.NAME]` of a head office or a store server.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::ensure;
+use chrono::{DateTime, FixedOffset, NaiveDate, NaiveTime};
+use domain::ids::StoreId;
+use domain::vat::VatRate;
+use serde::Deserialize;
+
+use crate::format::Options;
+use crate::formats;
+
+const NAME_BYTES_MAX: usize = 40;
+const INTERVAL_S_MAX: u64 = 7 * 86_400;
+
+/// The partners by name.
+#[derive(Clone, Default, Deserialize)]
+#[serde(try_from = "BTreeMap<String, PartnerSettings>")]
+pub struct Settings(pub BTreeMap<String, PartnerSettings>);
+
+impl Settings {
+    /// The partners in a node's settings file; none without a file.
+    pub fn read(file: Option<&Path>, env_prefix: &str) -> anyhow::Result<Settings> {
+        #[derive(Deserialize)]
+        struct Node {
+            #[serde(default)]
+            exchange: Settings,
+        }
+        let Some(file) = file else { return Ok(Settings::default()) };
+        Ok(program::settings::read::<Node>(file, env_prefix, &[])?.0.exchange)
+    }
+}
+
+impl TryFrom<BTreeMap<String, PartnerSettings>> for Settings {
+    type Error = String;
+
+    fn try_from(partners: BTreeMap<String, PartnerSettings>) -> Result<Settings, String> {
+        let mut users = BTreeMap::new();
+        for (name, partner) in &partners {
+            partner.check(name).map_err(|error| format!("partner \"{name}\": {error:#}"))?;
+            if let Some(other) = partner.user.as_ref().and_then(|user| users.insert((&partner.format, user), name)) {
+                return Err(format!("partners \"{other}\" and \"{name}\" have the same user"));
+            }
+        }
+        Ok(Settings(partners))
+    }
+}
+
+/// Described for operators in `deploy/EXCHANGE.md`. Not `Debug`, because it holds passwords.
+#[derive(Clone, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct PartnerSettings {
+    pub format: String,
+    pub options: Options,
+    pub from: Option<Address>,
+    pub to: Option<Address>,
+    /// Between exports; 0: only on request.
+    pub every_s: u64,
+    /// Local times of the daily exports, instead of `every_s`.
+    pub at: Vec<NaiveTime>,
+    /// Between looks at `from`; by default 1 for a folder and 60 otherwise.
+    pub poll_s: Option<u64>,
+    /// How long a file must stay unchanged before it is read.
+    pub settle_ms: u64,
+    /// Empty: all.
+    pub stores: Vec<String>,
+    /// The first business day of scheduled exports.
+    pub since: Option<NaiveDate>,
+    /// Also export the receipts that were imported from other systems.
+    pub foreign: bool,
+    /// For new items that come without a rate.
+    pub default_vat: Option<VatRate>,
+    /// With which the partner calls us.
+    pub user: Option<String>,
+    pub password: Option<String>,
+    /// With which we call the partner.
+    pub remote_user: Option<String>,
+    pub remote_password: Option<String>,
+    pub remote_token: Option<String>,
+    /// PEM certificates that are trusted instead of the system's.
+    pub ca_file: Option<PathBuf>,
+    pub timeout_s: u64,
+    pub file_mb_max: u64,
+}
+
+impl Default for PartnerSettings {
+    fn default() -> PartnerSettings {
+        PartnerSettings {
+            format: String::new(),
+            options: Options::new(),
+            from: None,
+            to: None,
+            every_s: 60,
+            at: Vec::new(),
+            poll_s: None,
+            settle_ms: 2_000,
+            stores: Vec::new(),
+            since: None,
+            foreign: false,
+            default_vat: None,
+            user: None,
+            password: None,
+            remote_user: None,
+            remote_password: None,
+            remote_token: None,
+            ca_file: None,
+            timeout_s: 60,
+            file_mb_max: 2_048,
+        }
+    }
+}
+
+impl PartnerSettings {
+    pub fn timeout(&self) -> Duration {
+        Duration::from_secs(self.timeout_s)
+    }
+
+    pub fn file_bytes_max(&self) -> u64 {
+        self.file_mb_max.saturating_mul(1 << 20)
+    }
+
+    pub(crate) fn poll(&self) -> Duration {
+        Duration::from_secs(self.poll_s.unwrap_or(if matches!(self.from, Some(Address::Url(_))) { 60 } else { 1 }))
+    }
+
+    pub(crate) fn has_store(&self, store: &str) -> bool {
+        self.stores.is_empty() || self.stores.iter().any(|own| own == store)
+    }
+
+    /// The latest of the times `at` that has come, in milliseconds of local time: daylight saving does not change it.
+    pub(crate) fn scheduled_ms(&self, now: DateTime<FixedOffset>) -> Option<i64> {
+        let days = [now.date_naive().pred_opt()?, now.date_naive()];
+        let times = self.at.iter().flat_map(|at| days.map(|day| day.and_time(*at)));
+        Some(times.filter(|time| *time <= now.naive_local()).max()?.and_utc().timestamp_millis())
+    }
+
+    fn check(&self, name: &str) -> anyhow::Result<()> {
+        let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+        ensure!(
+            is_plain && (1..=NAME_BYTES_MAX).contains(&name.len()),
+            "a name is 1 to {NAME_BYTES_MAX} Latin letters, digits, - and _"
+        );
+        ensure!(!self.format.is_empty(), "`format` is missing, expected one of {}", formats::names().join(", "));
+        let schemes = formats::make(&self.format, self.options.clone())?.schemes();
+        for address in self.from.iter().chain(&self.to) {
+            match address {
+                Address::Folder(folder) => ensure!(folder != Path::new(""), "`from` and `to` cannot be empty"),
+                Address::Url(url) => {
+                    let is_known = schemes.iter().any(|scheme| url.starts_with(scheme));
+                    ensure!(is_known, "the address {address} must begin with {}", schemes.join(" or "));
+                    if url.starts_with("http") {
+                        crate::http::parse(url)?;
+                    }
+                }
+            }
+        }
+        ensure!(self.from.is_some() || self.to.is_some() || self.user.is_some(), "set `from`, `to` or `user`");
+        let has_password = self.password.as_ref().is_some_and(|password| !password.is_empty());
+        ensure!(self.user.is_some() == has_password, "set both `user` and `password`, or neither");
+        ensure!(self.remote_user.is_some() || self.remote_password.is_none(), "`remote_password` needs `remote_user`");
+        ensure!(
+            self.remote_user.is_none() || self.remote_token.is_none(),
+            "set `remote_user` or `remote_token`, not both"
+        );
+        ensure!(self.every_s <= INTERVAL_S_MAX, "`every_s` must be at most {INTERVAL_S_MAX}");
+        ensure!((1..=INTERVAL_S_MAX).contains(&self.poll().as_secs()), "`poll_s` must be 1 to {INTERVAL_S_MAX}");
+        ensure!((1..=3_600).contains(&self.timeout_s), "`timeout_s` must be 1 to 3600");
+        ensure!(self.file_mb_max > 0, "`file_mb_max` must be above 0");
+        Ok(self.stores.iter().try_for_each(|store| StoreId::new(store).map(drop))?)
+    }
+}
+
+/// Where files come from or go. Displayed without credentials and query.
+#[derive(Clone, PartialEq, Eq, Deserialize)]
+#[serde(from = "String")]
+pub enum Address {
+    Folder(PathBuf),
+    Url(String),
+}
+
+impl From<String> for Address {
+    fn from(text: String) -> Address {
+        if text.contains("://") || text.starts_with("sqlite:") {
+            Address::Url(text)
+        } else {
+            Address::Folder(text.into())
+        }
+    }
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Address::Folder(folder) => folder.display().fmt(f),
+            Address::Url(url) => {
+                let url = url.split('?').next().unwrap_or_default();
+                match url.split_once("://").zip(url.rsplit_once('@')) {
+                    Some(((scheme, _), (_, place))) => write!(f, "{scheme}://{place}"),
+                    None => f.write_str(url),
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,243 @@
+//! The actors of the exchange: `exchange/NAME` sends to one partner and receives from it, on a schedule and with
+//! retries. When it fails it is restarted and continues from the journal; other partners are not affected.
+
+use std::cell::RefCell;
+use std::convert::Infallible;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::ensure;
+use messages::v1::exchange::Intake;
+use migrations::lease;
+use program::feature::{Grown, Host};
+use runtime::actor::{Actor, Scope};
+use runtime::clock::Clock;
+use runtime::node::Tree;
+use runtime::spec::{ChildSpec, StartError, Strategy};
+use sea_orm::DbBackend;
+use serde::Serialize;
+use tokio::time::{Instant, sleep, timeout};
+use uuid::Uuid;
+
+use crate::journal::one_line;
+use crate::partner::{Exchange, Partner, blocking};
+use crate::settings::Settings;
+use crate::{folder, pages};
+
+/// How often the partner's row is read. Orders come from commands and other processes, which share only the database
+/// with the actor; a look costs one row by its key.
+const TICK: Duration = Duration::from_millis(500);
+const RETRY_MAX: Duration = Duration::from_secs(300);
+const LEASE_LASTS: Duration = Duration::from_secs(15);
+const LEASE_RENEWED_EVERY: Duration = Duration::from_secs(5);
+const SWEEP_EVERY: Duration = Duration::from_secs(30);
+
+/// Without `works` this process only serves pages and routes.
+pub fn grow(host: &mut Host, intake: Arc<dyn Intake>, works: bool) -> Grown {
+    let settings = host.sections.get::<Settings>().cloned().unwrap_or_default();
+    let exchange = Exchange::new(&settings, &host.database, &host.folder, &host.clock, &intake)?;
+    if works && !exchange.partners().is_empty() {
+        add_actors(&mut host.tree, &exchange);
+    }
+    Ok(Some(pages::pages(exchange)))
+}
+
+pub fn add_actors(tree: &mut Tree, exchange: &Exchange) {
+    tree.group("exchange", Strategy::OneForOne);
+    for partner in exchange.partners() {
+        let (path, partner, holder) = (format!("exchange/{}", partner.name), partner.clone(), Uuid::now_v7());
+        let worker = move || Worker { partner: partner.clone(), holder, observed: Rc::default() };
+        tree.child(ChildSpec::of(path, "exchange_partner", worker));
+    }
+}
+
+#[derive(Clone)]
+struct Worker {
+    partner: Partner,
+    /// Stays the same when the actor restarts, so that it keeps its lease.
+    holder: Uuid,
+    observed: Rc<RefCell<Observed>>,
+}
+
+#[derive(Clone, Default, Serialize)]
+struct Observed {
+    /// False while another process works for this partner.
+    is_active: bool,
+    waiting: i64,
+    last_error: Option<String>,
+}
+
+impl Actor for Worker {
+    type State = Observed;
+
+    async fn started(&mut self, scope: &Scope<Worker>) -> Result<(), StartError> {
+        let (worker, partner) = (self.clone(), self.partner.clone());
+        scope.spawn(async move {
+            loop {
+                let Err(error) = worker.work().await;
+                let error = format!("{error:#}");
+                tracing::error!(partner = worker.partner.name, error, "exchange interrupted");
+                worker.observed.replace(Observed { last_error: Some(error), ..Observed::default() });
+                sleep(LEASE_RENEWED_EVERY).await;
+            }
+        });
+        scope.spawn(async move {
+            loop {
+                let spool = partner.spool.clone();
+                if let Err(error) = blocking(move || folder::sweep(&spool)).await.and(partner.fail_abandoned().await) {
+                    tracing::warn!(partner = partner.name, %error, "abandoned imports were not cleaned up");
+                }
+                sleep(SWEEP_EVERY).await;
+            }
+        });
+        Ok(())
+    }
+
+    fn observe(&self) -> Observed {
+        self.observed.borrow().clone()
+    }
+}
+
+impl Worker {
+    /// Ends only when our own database fails or the lease is lost.
+    async fn work(&self) -> anyhow::Result<Infallible> {
+        while !self.holds_lease().await? {
+            sleep(TICK).await;
+        }
+        let renew = async {
+            loop {
+                self.partner.journal.set("alive_ms = $2", &[Clock::system().now_ms().into()]).await?;
+                sleep(LEASE_RENEWED_EVERY).await;
+                ensure!(
+                    timeout(LEASE_LASTS / 2, self.holds_lease()).await??,
+                    "the partner was left to another process"
+                );
+            }
+        };
+        tokio::select! {
+            biased;
+            failed = renew => failed,
+            failed = Box::pin(self.keep_sending()) => failed,
+            failed = Box::pin(self.keep_receiving()) => failed,
+        }
+    }
+
+    async fn holds_lease(&self) -> anyhow::Result<bool> {
+        let (writer, holder) = (&self.partner.journal.database.writer, self.holder.to_string());
+        // A SQLite file has only one node.
+        if writer.get_database_backend() == DbBackend::Sqlite {
+            return Ok(true);
+        }
+        // Files must be taken in by the process that has all the writers.
+        if self.partner.settings.from.is_some() && !self.partner.intake.is_ready() {
+            return Ok(false);
+        }
+        if !lease::renew(writer, &holder, LEASE_LASTS).await?.is_empty() {
+            return Ok(true);
+        }
+        let role = [format!("exchange/{}/", self.partner.name)];
+        lease::offer(writer, &role).await?;
+        Ok(!lease::take(writer, &role[0], &holder, LEASE_LASTS, 1).await?.is_empty())
+    }
+
+    async fn keep_sending(&self) -> anyhow::Result<Infallible> {
+        let (partner, journal, settings) = (&self.partner, &self.partner.journal, &self.partner.settings);
+        let every =
+            Some(Duration::from_secs(settings.every_s)).filter(|every| settings.at.is_empty() && !every.is_zero());
+        let first = journal.head().await?;
+        if first.scheduled_ms.is_none() {
+            journal.set("scheduled_ms = $2", &[settings.scheduled_ms(partner.clock.now()).into()]).await?;
+        }
+        let (mut pace, mut wants_new) = (Pace::new(first.runs_asked), false);
+        loop {
+            let (head, scheduled_ms) = (journal.head().await?, settings.scheduled_ms(partner.clock.now()));
+            let last_error = head.send_error.clone().or(head.receive_error);
+            self.observed.replace(Observed { is_active: true, waiting: head.waiting, last_error });
+            wants_new |= pace.is_asked(head.runs_asked) || scheduled_ms != head.scheduled_ms;
+            wants_new |= every.is_some() && pace.is_due();
+            let has_work = settings.to.is_some() && (wants_new || head.waiting > 0) || head.send_error.is_some();
+            if has_work && (pace.failures == 0 || pace.is_due()) {
+                let sent = if wants_new { partner.send().await } else { partner.flush([].into()).await.map(drop) };
+                // A file that awaits collection is no fault, but the next one must follow it promptly.
+                let is_held = sent.as_ref().is_err_and(|error| error.is::<folder::NotCollected>());
+                let pause = pace.after(sent.is_ok(), if is_held { TICK } else { every.unwrap_or_default() });
+                if let Some(error) = self.report(if is_held { Ok(()) } else { sent }, head.send_error.as_ref()) {
+                    let retry_ms = partner.clock.now_ms() + i64::try_from(pause.as_millis())?;
+                    journal.set("send_error = $2, retry_ms = $3", &[error.into(), retry_ms.into()]).await?;
+                } else {
+                    wants_new &= is_held;
+                    if head.send_error.is_some() || scheduled_ms != head.scheduled_ms {
+                        journal
+                            .set("send_error = NULL, retry_ms = NULL, scheduled_ms = $2", &[scheduled_ms.into()])
+                            .await?;
+                    }
+                }
+            }
+            sleep(TICK).await;
+        }
+    }
+
+    async fn keep_receiving(&self) -> anyhow::Result<Infallible> {
+        let (partner, mut pace) = (&self.partner, Pace::new(0));
+        loop {
+            let head = partner.journal.head().await?;
+            if pace.is_asked(head.runs_asked) {
+                partner.inbox.lock().await.retry_refused();
+            }
+            if pace.is_due() {
+                let received = partner.receive().await;
+                pace.after(received.is_ok(), partner.settings.poll());
+                let error = self.report(received, head.receive_error.as_ref());
+                if error != head.receive_error {
+                    partner.journal.set("receive_error = $2", &[error.into()]).await?;
+                }
+            }
+            sleep(TICK).await;
+        }
+    }
+
+    /// The error as text. It is logged only if it differs from the one `before`.
+    fn report(&self, result: anyhow::Result<()>, before: Option<&String>) -> Option<String> {
+        let error = one_line(&format!("{:#}", result.err()?));
+        if Some(&error) != before {
+            tracing::warn!(partner = self.partner.name, error, "exchange failed and will be retried");
+        }
+        Some(error)
+    }
+}
+
+/// When the next round is due. It uses monotonic time, so setting the clock does not stall the exchange.
+struct Pace {
+    due: Instant,
+    failures: u32,
+    runs_asked: i64,
+}
+
+impl Pace {
+    fn new(runs_asked: i64) -> Pace {
+        Pace { due: Instant::now(), failures: 0, runs_asked }
+    }
+
+    fn is_due(&self) -> bool {
+        self.due <= Instant::now()
+    }
+
+    /// Whether somebody has asked for a run since the last call. That ends any pause.
+    fn is_asked(&mut self, runs_asked: i64) -> bool {
+        let is_asked = runs_asked != self.runs_asked;
+        if is_asked {
+            *self = Pace::new(runs_asked);
+        }
+        is_asked
+    }
+
+    /// Start the pause after a round. After failures it doubles from a second, up to ten intervals or [`RETRY_MAX`].
+    fn after(&mut self, is_success: bool, interval: Duration) -> Duration {
+        let longest = if interval.is_zero() { RETRY_MAX } else { RETRY_MAX.min(interval * 10) };
+        let pause = if is_success { interval } else { Duration::from_secs(1 << self.failures.min(10)).min(longest) };
+        self.failures = if is_success { 0 } else { self.failures.saturating_add(1) };
+        self.due = Instant::now() + pause;
+        pause
+    }
+}

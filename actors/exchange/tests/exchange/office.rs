@@ -1,0 +1,187 @@
+//! A node with one partner on a real database. Its port keeps the records, because their writers are other features.
+
+mod ledger;
+
+use std::io::{Seek, Write};
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+
+use actix_web::web::Data;
+use actix_web::{App, HttpServer};
+use chrono::{DateTime, FixedOffset, NaiveDateTime};
+use exchange::batch::Batch;
+use exchange::format::{Format, Sink};
+use exchange::formats;
+use exchange::partner::{Exchange, Partner};
+use messages::v1::document::Document;
+use messages::v1::exchange::{self as port, Incoming, Intake, IntakeError, Oddity, Outcome, Record, Taking};
+use migrations::database::Database;
+use migrations::{ServerMigrator, scratch};
+use runtime::clock::Clock;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use web::routes::Limits;
+
+pub(crate) fn noon() -> DateTime<FixedOffset> {
+    "2026-03-14T12:00:00+03:00".parse().expect("a time")
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Found {
+    pub(crate) records: Vec<Record>,
+    pub(crate) oddities: Vec<(u64, String)>,
+}
+
+impl Sink for Found {
+    fn record(&mut self, _: u64, record: Record) -> anyhow::Result<()> {
+        self.records.push(record);
+        Ok(())
+    }
+
+    fn oddity(&mut self, line: u64, reason: String) {
+        self.oddities.push((line, reason));
+    }
+
+    fn now(&self) -> NaiveDateTime {
+        noon().naive_local()
+    }
+}
+
+impl port::Sink for Found {
+    fn record(&mut self, _: u64, record: Record) {
+        self.records.push(record);
+    }
+
+    fn oddity(&mut self, line: u64, reason: String) {
+        self.oddities.push((line, reason));
+    }
+}
+
+fn make(name: &str, options: Value) -> anyhow::Result<Arc<dyn Format>> {
+    formats::make(name, serde_json::from_value(options)?)
+}
+
+pub(crate) fn file(bytes: &[u8]) -> std::fs::File {
+    let mut file = tempfile::tempfile().expect("a file");
+    file.write_all(bytes).and_then(|()| file.rewind()).expect("written");
+    file
+}
+
+pub(crate) fn read(format: &str, options: Value, bytes: &[u8]) -> anyhow::Result<Found> {
+    let mut found = Found::default();
+    make(format, options)?.read(file(bytes), &mut found).map(|()| found)
+}
+
+pub(crate) fn write(format: &str, options: Value, documents: &[Document]) -> Vec<u8> {
+    write_stream(format, options.clone(), make(format, options).expect("a format").streams()[0], documents)
+}
+
+pub(crate) fn write_stream(format: &str, options: Value, stream: &str, documents: &[Document]) -> Vec<u8> {
+    let (format, mut bytes) = (make(format, options).expect("a format"), Vec::new());
+    let stream = *format.streams().iter().find(|name| **name == stream).expect("a stream");
+    let batch = Batch::of(stream, documents.iter().filter(|document| format.stream(document) == Some(stream)).cloned());
+    format.write(&batch.expect("a batch"), &mut bytes).expect("written");
+    bytes
+}
+
+#[derive(Default)]
+pub(crate) struct Port {
+    records: Mutex<Vec<Record>>,
+    pub(crate) is_down: AtomicBool,
+}
+
+impl Intake for Port {
+    fn take(&self, incoming: Incoming) -> Taking<'_> {
+        Box::pin(async move {
+            if self.is_down.load(Ordering::Relaxed) {
+                return Err(IntakeError::unavailable("the catalogue is busy"));
+            }
+            let mut found = Found::default();
+            (incoming.source)(&mut found).map_err(IntakeError::Refused)?;
+            found.oddities.into_iter().for_each(|(line, reason)| incoming.observer.oddity(Oddity { line, reason }));
+            let outcome = Outcome { records: found.records.len() as u64, ..Outcome::default() };
+            self.records.lock().expect("the records").extend(found.records);
+            Ok(outcome)
+        })
+    }
+}
+
+pub(crate) struct Office {
+    /// Named "erp".
+    pub(crate) partner: Partner,
+    pub(crate) exchange: Exchange,
+    pub(crate) database: Database,
+    pub(crate) port: Arc<Port>,
+    settings: Value,
+    folder: Arc<TempDir>,
+}
+
+impl Office {
+    pub(crate) async fn new(mut settings: Value) -> Office {
+        settings.as_object_mut().expect("a table").entry("settle_ms").or_insert(json!(0));
+        Office::open(settings, Arc::new(TempDir::new().expect("a folder")), Arc::default()).await
+    }
+
+    /// Another process on the same data.
+    pub(crate) async fn reopen(&self) -> Office {
+        Office::open(self.settings.clone(), self.folder.clone(), self.port.clone()).await
+    }
+
+    async fn open(settings: Value, folder: Arc<TempDir>, port: Arc<Port>) -> Office {
+        let database = scratch::open::<ServerMigrator>(folder.path(), "hq.sqlite").await;
+        let all = serde_json::from_value(json!({ "erp": settings })).expect("valid settings");
+        let intake: Arc<dyn Intake> = port.clone();
+        let exchange = Exchange::new(&all, &database, folder.path(), &Clock::by_hand(noon()), &intake).expect("opened");
+        Office { partner: exchange.partners()[0].clone(), exchange, database, port, settings, folder }
+    }
+
+    pub(crate) async fn record(&self, documents: &[Document]) {
+        ledger::record(&self.database, documents).await.expect("recorded");
+    }
+
+    pub(crate) fn imported(&self) -> Vec<Record> {
+        self.port.records.lock().expect("the records").clone()
+    }
+
+    /// Serve the routes of all formats, and return the base address.
+    pub(crate) fn serve(&self) -> String {
+        let exchange = Data::new(self.exchange.clone());
+        let server = HttpServer::new(move || {
+            let routes = formats::all().iter().flat_map(|kind| (kind.routes)()).collect();
+            let limits = Limits { json_bytes_max: 1 << 16, form_bytes_max: 1 << 16 };
+            App::new().app_data(exchange.clone()).configure(|config| web::routes::configure(config, routes, limits))
+        });
+        let server = server.workers(1).disable_signals().bind("127.0.0.1:0").expect("a port");
+        let url = format!("http://{}", server.addrs()[0]);
+        actix::spawn(server.run());
+        url
+    }
+}
+
+/// Read and remove the JSON files in `folder`, as a partner does. Returns their [`keys`].
+pub(crate) fn collect(folder: &Path) -> Vec<String> {
+    let paths = std::fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path());
+    let mut all = Vec::new();
+    for path in paths.filter(|path| path.is_file()) {
+        all.extend(keys(&std::fs::read(&path).expect("a file")));
+        std::fs::remove_file(path).expect("removed");
+    }
+    all.sort();
+    all
+}
+
+/// What identifies each receipt, cash movement and shift of a JSON export, sorted.
+pub(crate) fn keys(file: &[u8]) -> Vec<String> {
+    let (file, mut keys): (Value, _) = (serde_json::from_slice(file).expect("a whole file"), Vec::new());
+    for table in ["receipts", "cash", "shifts"] {
+        let key = |row: &Value| format!("{table} {} {} {} {}", row["store"], row["till"], row["shift"], row["number"]);
+        keys.extend(file[table].as_array().expect("a list").iter().map(key));
+    }
+    keys.sort();
+    keys
+}
+
+pub(crate) fn keys_of(documents: &[Document]) -> Vec<String> {
+    keys(&write("json", json!({}), documents))
+}
