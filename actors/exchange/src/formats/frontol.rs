@@ -24,6 +24,7 @@ use serde::Deserialize;
 
 use crate::batch::Batch;
 use crate::format::{Format, Incoming, Kind, Options, Sink};
+use crate::values::Charset;
 use lines::Lines;
 
 pub const KIND: Kind = Kind { name: "frontol", make, routes: Vec::new };
@@ -44,7 +45,7 @@ const OTHER_RATES_FROM: u32 = 10_000;
 #[serde(default, deny_unknown_fields)]
 struct Frontol {
     dialect: Dialect,
-    encoding: Option<String>,
+    encoding: Option<Charset>,
     decimal_comma: bool,
     load_flag: Option<String>,
     request_flag: Option<String>,
@@ -68,10 +69,6 @@ enum Dialect {
 
 fn make(options: Options) -> anyhow::Result<Arc<dyn Format>> {
     let mut frontol: Frontol = serde_json::from_value(options.into())?;
-    if let Some(label) = &frontol.encoding {
-        let usable = Encoding::for_label(label.as_bytes()).is_some_and(|encoding| encoding.is_ascii_compatible());
-        ensure!(usable, "encoding: expected a name such as windows-1251 or utf-8, found \"{label}\"");
-    }
     for name in [&frontol.load_flag, &frontol.request_flag, &frontol.report_file].into_iter().flatten() {
         ensure!(Path::new(name).file_name() == Some(name.as_ref()), "\"{name}\" must be a file name without a folder");
     }
@@ -84,7 +81,7 @@ fn make(options: Options) -> anyhow::Result<Arc<dyn Format>> {
 
 impl Frontol {
     fn encoding(&self) -> &'static Encoding {
-        self.encoding.as_ref().and_then(|label| Encoding::for_label(label.as_bytes())).unwrap_or(WINDOWS_1251)
+        self.encoding.map_or(WINDOWS_1251, |charset| charset.0)
     }
 
     fn rate_of(&self, tax_group: u32) -> Option<VatRate> {

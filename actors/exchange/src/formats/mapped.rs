@@ -10,7 +10,7 @@ use std::io::Write;
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow, ensure};
-use encoding_rs::{Encoding, UTF_8};
+use encoding_rs::UTF_8;
 use messages::v1::document::Document;
 use messages::v1::exchange::{Oddity, Record};
 use serde::Deserialize;
@@ -18,6 +18,7 @@ use sheets::{Row, Sheet};
 
 use crate::batch::Batch;
 use crate::format::{Format, Kind, Options, Sink};
+use crate::values::Charset;
 use fields::{Cells, Records, explain};
 use tables::{Table, Type};
 
@@ -39,7 +40,7 @@ struct Mapping {
     rows: Option<Table>,
     separator: Option<char>,
     decimal_comma: bool,
-    encoding: Option<String>,
+    encoding: Option<Charset>,
 }
 
 /// A column of an export.
@@ -68,14 +69,7 @@ impl Mapping {
             "rows: expected lines, receipts or payments"
         );
         ensure!(mapping.separator.is_none_or(|sign| ",;|\t".contains(sign)), "separator: expected , ; | or a tab");
-        mapping.encoding()?;
         Ok(mapping)
-    }
-
-    fn encoding(&self) -> anyhow::Result<&'static Encoding> {
-        let Some(label) = &self.encoding else { return Ok(UTF_8) };
-        let encoding = Encoding::for_label(label.as_bytes()).filter(|encoding| encoding.is_ascii_compatible());
-        encoding.with_context(|| format!("encoding: expected a name such as windows-1251 or utf-8, found \"{label}\""))
     }
 
     /// The partner's name for an incoming field.
@@ -116,7 +110,8 @@ impl Format for Csv {
         let (Csv(mapping), refusal) = (self, |mistake| anyhow!(explain(&mistake)));
         let fields = mapping.records.fields();
         let names: Vec<&str> = fields.iter().map(|field| mapping.source(field)).collect();
-        let options = sheets::Options { encoding: mapping.encoding.clone(), sheet: None };
+        let options =
+            sheets::Options { encoding: mapping.encoding.map(|charset| charset.0.name().to_owned()), sheet: None };
         let mut sheet = Sheet::read(input, &options, &|cell| sheets::is_named(cell, &names)).map_err(refusal)?;
         let (mut columns, header) = (BTreeMap::new(), sheet.header_row());
         for (field, name) in fields.iter().zip(&names) {
@@ -168,7 +163,7 @@ impl Format for Csv {
         let Csv(mapping) = self;
         let own = [Table::Cash, Table::Shifts].into_iter().find(|table| table.name() == batch.stream);
         let table = own.or(mapping.rows).unwrap_or(Table::Lines);
-        let (columns, encoding) = (mapping.columns(table)?, mapping.encoding()?);
+        let (columns, encoding) = (mapping.columns(table)?, mapping.encoding.map_or(UTF_8, |charset| charset.0));
         if mapping.encoding.is_none() {
             out.write_all(sheets::write::UTF8_MARK)?;
         }

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use messages::v1::exchange::{CustomerChange, Record};
 
-use super::lines::{Line, Parsed, date};
+use super::lines::{Line, Parsed};
 use crate::format::Sink;
+use crate::values::date;
 
 /// Frontol's own limit.
 const CARD_BYTES_MAX: usize = 50;

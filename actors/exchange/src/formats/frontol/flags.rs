@@ -7,11 +7,11 @@ use std::path::Path;
 use anyhow::{Context, bail};
 use sheets::excerpt;
 
-use super::lines::date;
 use super::{Frontol, LOAD_FILE, NEW, PROCESSED};
 use crate::batch::Period;
 use crate::folder;
 use crate::format::Incoming;
+use crate::values::date;
 
 pub(super) const LOAD_FLAG: &str = "goods-flag.txt";
 const REQUEST_FLAG: &str = "sales-flag.txt";

@@ -4,15 +4,14 @@ use std::fs::File;
 use std::io::{BufRead, Read, Seek};
 use std::str::FromStr;
 
-use chrono::{Datelike, NaiveDate, NaiveDateTime, NaiveTime};
+use chrono::{NaiveDateTime, NaiveTime};
 use encoding_rs::Encoding;
 use messages::v1::exchange::Oddity;
-use rust_decimal::Decimal;
 use sheets::excerpt;
 
+use crate::values::{self, date};
+
 const LINE_BYTES_MAX: u64 = 64 << 10;
-/// With larger numbers the sums of a receipt could overflow.
-const NUMBER_MAX: i64 = 10_000_000_000;
 
 /// The error is the reason why a line is skipped.
 pub(super) type Parsed<T> = Result<T, String>;
@@ -95,12 +94,7 @@ impl Line {
 
     /// With a decimal comma or point.
     pub(super) fn number<T: FromStr>(&self, field: usize, name: &str) -> Parsed<T> {
-        let decimal = Decimal::from_str_exact(&self.field(field).replace(',', ".")).ok();
-        let bounded =
-            decimal.filter(|decimal| decimal.abs() < Decimal::from(NUMBER_MAX) && !self.field(field).contains('_'));
-        bounded
-            .and_then(|decimal| decimal.normalize().to_string().parse().ok())
-            .ok_or_else(|| self.invalid(field, name))
+        values::number(self.field(field)).ok_or_else(|| self.invalid(field, name))
     }
 
     pub(super) fn optional<T: FromStr>(&self, field: usize, name: &str) -> Parsed<Option<T>> {
@@ -120,11 +114,4 @@ impl Line {
             text => format!("field {field} ({name}) is invalid: \"{}\"", excerpt(text)),
         }
     }
-}
-
-/// `31.01.2026` or `31.01.26`; a time after it is ignored.
-pub(super) fn date(text: &str) -> Option<NaiveDate> {
-    let text = text.split_whitespace().next()?;
-    let day = ["%d.%m.%y", "%d.%m.%Y"].into_iter().find_map(|form| NaiveDate::parse_from_str(text, form).ok());
-    day.filter(|day| (1900..=9999).contains(&day.year()))
 }

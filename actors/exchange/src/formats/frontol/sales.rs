@@ -1,23 +1,24 @@
 //! Reads the receipts in the sales report of a Frontol till. A receipt goes in whole or not at all.
 
-use std::collections::BTreeMap;
-
+use anyhow::ensure;
 use chrono::Local;
-use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId};
+use domain::ids::{ItemCode, ReceiptId, StoreId};
 use domain::limits::{LINES_MAX, TENDERS_MAX};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::ReceiptKind;
+use domain::receipt::off::OffBy;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
-use messages::v1::exchange::{FIRST_FOREIGN_TILL, ForeignReceipt, Record};
-use messages::v1::receipt::{Fiscal, Receipt, ReceiptLine, Tender, VatSum};
+use messages::v1::exchange::{ForeignReceipt, Record};
+use messages::v1::receipt::{Fiscal, Receipt, ReceiptLine, Tender};
 use sheets::excerpt;
 use uuid::Uuid;
 
 use super::Frontol;
 use super::lines::{Line, Lines, Parsed};
 use super::transactions::{CANCELLED, CLOSED, FISCALISED, ITEM, OPENED, PAYMENT, TAX, VOID};
+use crate::foreign;
 use crate::format::Sink;
 
 // Transaction types that OpenStore never writes.
@@ -103,13 +104,9 @@ pub(super) fn read(options: &Frontol, mut lines: Lines<'_>, sink: &mut dyn Sink)
 
 impl Draft {
     fn abandon(self, sink: &mut dyn Sink) {
-        let (number, sum) = (&self.key[2], self.sum(|line| line.amount));
+        let (number, sum) = (&self.key[2], self.lines.iter().map(|line| line.amount).sum::<Money>());
         let reason = format!("receipt {number}, with items for {sum}, has no closing transaction (55 or 56); skipped");
         sink.oddity(self.first_line, reason);
-    }
-
-    fn sum(&self, part: fn(&ReceiptLine) -> Money) -> Money {
-        self.lines.iter().filter(|line| !line.voided).map(part).sum()
     }
 
     /// Discounts and the other transactions only explain what the items' final sums already hold.
@@ -161,83 +158,43 @@ impl Draft {
         Ok(())
     }
 
-    /// Make the lines add up to `total`. Only the document's rounding may be missing from them; it is returned.
-    fn reconcile(&mut self, total: Money) -> Parsed<Money> {
-        let sum = self.sum(|line| line.amount);
-        if sum != total && (total - sum).abs() != self.rounding.abs() {
-            return Err(format!("the items add up to {sum}, but the total is {total}"));
-        }
-        let sold: Vec<_> = self.lines.iter_mut().filter(|line| !line.voided).collect();
-        let parts = domain::allocation::spread(total - sum, &sold.iter().map(|line| line.amount).collect::<Vec<_>>());
-        for (line, part) in sold.into_iter().zip(parts) {
-            line.amount += part;
-            line.discount -= part;
-        }
-        Ok(total - sum)
-    }
-
     fn close(&mut self, options: &Frontol, database: &str, line: &Line, cancelled: bool) -> Parsed<ForeignReceipt> {
-        let total = if cancelled { self.sum(|line| line.amount) } else { line.number::<Money>(12, "total")?.abs() };
-        let rounding = self.reconcile(total)?;
-        let paid: Money = self.payments.iter().map(|payment| payment.amount).sum();
-        if !cancelled && paid.abs() != total {
-            return Err(format!("the payments add up to {}, but the total is {total}", paid.abs()));
-        }
-        let (tenders, change) = self.tenders(paid.is_negative());
-        let mut vat = BTreeMap::<VatRate, Money>::new();
-        for line in self.lines.iter().filter(|line| !line.voided) {
-            *vat.entry(line.vat_rate).or_default() += line.vat;
-        }
         let enterprise = line.text(27).unwrap_or_else(|| database.to_owned());
         let store = options.enterprises.iter().find(|(_, code)| code.to_string() == enterprise);
         let (at, [_, workplace, number]) = (line.moment(2)?, &self.key);
         let name = format!("frontol/{database}/{enterprise}/{workplace}/{number}/{at}");
         // A real Frontol may put here an order's id, which receipts can share; ours are never of these versions.
         let own_uid = Uuid::parse_str(line.field(33)).ok().filter(|uid| !matches!(uid.get_version_num(), 1 | 4));
-        let receipt = Receipt {
-            uid: ReceiptId(own_uid.unwrap_or_else(|| Uuid::new_v5(&Uuid::NAMESPACE_URL, name.as_bytes()))),
-            store: StoreId::new(store.map_or(&enterprise, |(store, _)| store))
-                .map_err(|_| line.invalid(27, "enterprise"))?,
-            till: FIRST_FOREIGN_TILL,
+        let uid = ReceiptId(own_uid.unwrap_or_else(|| Uuid::new_v5(&Uuid::NAMESPACE_URL, name.as_bytes())));
+        let store =
+            StoreId::new(store.map_or(&enterprise, |(store, _)| store)).map_err(|_| line.invalid(27, "enterprise"))?;
+        let at = at.and_local_timezone(Local).earliest().map_or(at.and_utc().fixed_offset(), |at| at.fixed_offset());
+        let mut receipt = Receipt {
             sequence: line.number(6, "document")?,
             shift: line.number(14, "shift")?,
-            business_day: at.date(),
             kind: if line.field(13) == "1" { ReceiptKind::Return } else { ReceiptKind::Sale },
-            at: at.and_local_timezone(Local).earliest().map_or(at.and_utc().fixed_offset(), |at| at.fixed_offset()),
-            operator: OperatorNumber(excerpt(line.field(7))),
-            discount: self.sum(|line| line.discount),
             lines: std::mem::take(&mut self.lines),
-            rounding,
-            total,
-            vat: vat.into_iter().map(|(rate, amount)| VatSum { rate, amount }).collect(),
-            tenders,
-            change,
             fiscal: self.fiscal.take(),
-            of: None,
-            of_fiscal: None,
             customer: line.field(8).split('|').find(|card| !card.is_empty()).map(excerpt),
-            discounts: Vec::new(),
-            reductions: Vec::new(),
-            approvals: Vec::new(),
-            recalled: None,
-            accounts: Vec::new(),
-            points: None,
+            ..foreign::receipt(uid, store, at, line.field(7))
         };
-        Ok(ForeignReceipt { workstation: workplace.clone(), cancelled, receipt })
+        if !cancelled {
+            self.settle(&mut receipt, line.number::<Money>(12, "total")?.abs()).map_err(|error| error.to_string())?;
+        }
+        Ok(ForeignReceipt { workstation: workplace.clone(), cancelled, receipt: foreign::totalled(receipt) })
     }
 
-    /// The tenders and the change. Against the direction of the receipt, cash is change and the rest is a reversal.
-    fn tenders(&self, is_negated: bool) -> (Vec<Tender>, Money) {
-        let (mut sums, mut change) = (BTreeMap::<TenderKind, Money>::new(), Money::ZERO);
-        for payment in &self.payments {
-            let amount = if is_negated { -payment.amount } else { payment.amount };
-            if amount.is_negative() && payment.tender == TenderKind::Cash {
-                change -= amount;
-            } else {
-                *sums.entry(payment.tender).or_default() += amount;
-            }
-        }
-        (sums.into_iter().filter(|(_, sum)| !sum.is_zero()).map(|(kind, sum)| Tender::new(kind, sum)).collect(), change)
+    /// Items and payments must add up to `total`. Only the document's rounding may be missing from the items.
+    fn settle(&self, receipt: &mut Receipt, total: Money) -> anyhow::Result<()> {
+        let sum = foreign::sum(receipt, |line| line.amount);
+        receipt.rounding = total - sum;
+        let adds_up = sum == total || receipt.rounding.abs() == self.rounding.abs();
+        ensure!(adds_up, "the items add up to {sum}, but the total is {total}");
+        foreign::take_off(receipt, sum - total, OffBy::Rounding)?;
+        let is_negated = self.payments.iter().map(|payment| payment.amount).sum::<Money>().is_negative();
+        let paid = foreign::pay(receipt, self.payments.clone(), is_negated)?;
+        ensure!(paid == total, "the payments add up to {paid}, but the total is {total}");
+        Ok(())
     }
 }
 
