@@ -95,6 +95,7 @@ fn one_row_adds_an_actor_a_setting_a_page_a_report_and_a_command() {
             scales: Vec::new(),
             tills: Vec::new(),
             sections,
+            licensing: true,
         };
         let server = ServerNode::start(parts, with_example(store_node::features::all())).await.unwrap();
         let at = nodes::serve_store("127.0.0.1:0", &LinkSettings::default(), &server, OpsToken::random(), false).await;
@@ -115,7 +116,7 @@ fn a_mistake_in_the_section_of_a_feature_is_refused_by_name() {
     let folder = tempfile::tempdir().unwrap();
     for (section, reason) in [
         ("[large_receipts]\nabov = \"1\"", "[large_receipts]: unknown field `abov`, expected `above`"),
-        ("[large_reciepts]\nabove = \"1\"", "`accounts_port`, `large_receipts`"),
+        ("[large_reciepts]\nabove = \"1\"", "`accounts_port`, `exchange`, `large_receipts`"),
         ("[accounts_port]\nlisten = \"127.0.0.1:0\"\ntoken = \"short\"", "use at least 16 random characters"),
     ] {
         let refusal = settings(folder.path(), section).unwrap_err();

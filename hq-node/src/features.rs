@@ -7,8 +7,13 @@ use backoffice::commands::TradeCommand;
 use backoffice::now::{TradePorts, TradeWatch};
 use backoffice::pages::Trade;
 use dataserver::commands::CatalogueCommand;
+use exchange::commands::{ExchangeCommand, Opened};
+use exchange::settings::Settings as Partners;
+use link::bell::Bell;
+use messages::v1::exchange::Intake;
 use migrations::database::Location;
 use processing::commands::AccountsCommand;
+use processing::intake::Customers;
 use processing::keeper::{Keeper, Making};
 use processing::machine::root::{Policy, Root};
 use processing::pages::Accounts;
@@ -16,8 +21,10 @@ use processing::port::{AccountsPort, PortServer};
 use processing::root_side::{RootAnswers, RootTicks};
 use processing::turn::Queue;
 use program::feature::{Feature, Grown, Host, Links};
+use program::office::{self, Office};
 use runtime::spec::{ChildSpec, StartError, Strategy};
 
+use crate::intake::{ChainWriters, Writers};
 use crate::settings::ProcessRole;
 use crate::tiers::{self, TierPorts, TierWatch};
 use crate::tree::Ground;
@@ -28,6 +35,8 @@ pub fn all() -> Vec<Feature<Ground>> {
         Feature::after_links(trade).commands::<TradeCommand>(),
         Feature::new(catalogue).commands::<CatalogueCommand>(),
         Feature::new(accounts).commands::<AccountsCommand>().section::<AccountsPort>("accounts_port"),
+        Feature::new(partners).commands::<ExchangeCommand<AtOffice>>().section::<Partners>("exchange"),
+        licence::authority::feature(),
     ]
 }
 
@@ -56,7 +65,38 @@ fn trade(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
 fn catalogue(host: &mut Host, ground: &Ground) -> Grown {
     let trade = ground.trade.subscribe();
     let stores = move || trade.borrow().stores.iter().map(|store| store.code.clone()).collect();
-    dataserver::tree::grow(host, ground.published.clone(), Arc::new(stores))
+    let (pages, importer) = dataserver::tree::grow(host, ground.published.clone(), Arc::new(stores));
+    ground.importer.get_or_init(|| importer);
+    Ok(Some(pages))
+}
+
+/// The exchange works in a process that may keep the accounts, since partners send customers too.
+fn partners(host: &mut Host, ground: &Ground) -> Grown {
+    let importer = ground.importer.get().context("the exchange needs the catalogue")?.clone();
+    let customers = Customers::Running(ground.accounts.clone());
+    let chain = ChainWriters { customers, ledger: host.database.clone(), committed: host.committed.clone() };
+    let writers = Writers::of_office(&host.folder, importer, chain);
+    exchange::tree::grow(host, Arc::new(writers), ground.settings.does(ProcessRole::Root))
+}
+
+#[derive(Debug, clap::Args)]
+struct AtOffice {
+    #[command(flatten)]
+    at: Office,
+}
+
+impl exchange::commands::Node for AtOffice {
+    async fn open(&self, create: bool) -> anyhow::Result<Opened> {
+        let settings = Partners::read(self.at.settings.as_deref(), office::PREFIX)?;
+        let database = if create { self.at.open().await } else { self.at.existing().await }?;
+        Ok(Opened { database, folder: self.at.folder()?, settings })
+    }
+
+    async fn intake(&self, Opened { database, folder, .. }: &Opened) -> anyhow::Result<Arc<dyn Intake>> {
+        let customers = Customers::Stopped(self.at.clone());
+        let chain = ChainWriters { customers, ledger: database.clone(), committed: Bell::new() };
+        Ok(Arc::new(Writers::of_office(folder, dataserver::tree::start_importer(database).await, chain)))
+    }
 }
 
 fn accounts(host: &mut Host, ground: &Ground) -> Grown {

@@ -16,6 +16,7 @@ pub mod campaigns;
 pub mod cluster;
 pub mod commands;
 pub mod features;
+pub mod intake;
 pub mod node;
 pub mod settings;
 pub mod tiers;

@@ -17,13 +17,14 @@
 //! The group `processes` exists only if the head office has several: `root` in those that may keep the accounts,
 //! `partitions` and `ingest` in those that ingest. `link/down` only acts on request and exists in every process.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use backoffice::answers::TradeAnswers;
 use backoffice::ledger::TradeLedger;
 use backoffice::now::TradeNow;
 use chrono::FixedOffset;
+use dataserver::import::records::Importer;
 use link::admit::Admit;
 use link::apply::{Peer, PeerRole};
 use link::bell::Bell;
@@ -74,6 +75,8 @@ pub struct Ground {
     /// The time zone in which the chain's day ends last.
     pub last_zone: watch::Sender<Option<FixedOffset>>,
     pub accounts: Door<Root>,
+    /// Set by the catalogue, for the features after it.
+    pub importer: OnceLock<Importer>,
 }
 
 /// How the tree is reached from outside.
@@ -97,8 +100,9 @@ pub async fn tree(
         Some(nats) => Some(Cluster::connect(nats, &settings.listen).await?),
         None => None,
     };
-    let (trade, last_zone, accounts) = Default::default();
-    let ground = Ground { settings: settings.clone(), cluster, published: Bell::new(), trade, last_zone, accounts };
+    let (trade, last_zone, accounts, importer) = Default::default();
+    let ground =
+        Ground { settings: settings.clone(), cluster, published: Bell::new(), trade, last_zone, accounts, importer };
     let mut host = Host {
         tree: Tree::new(me().name),
         folder: settings.data.clone(),

@@ -1,15 +1,35 @@
 //! The features of a store server, and what each needs from the others.
 
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use anyhow::Context;
 use backoffice::pages::days::{self, Days};
+use dataserver::owner::{self, CatalogueSettings, Owner};
+use exchange::commands::{ExchangeCommand, Opened};
+use exchange::settings::Settings as Partners;
+use hq_node::intake::Writers;
+use messages::v1::exchange::Intake;
+use migrations::ServerMigrator;
+use migrations::database::{Database, Location};
 use program::feature::{Feature, Grown, Host, Links};
 use scales::ScalesGround;
 use scales::pages::Shelves;
 
 use crate::tree::Ground;
+use crate::{nodes, settings};
 
 /// One row per feature, in the order of the menu and of `--help`.
 pub fn all() -> Vec<Feature<Ground>> {
-    vec![Feature::new(accounts), Feature::after_links(scales), Feature::after_links(business_days)]
+    vec![
+        Feature::new(accounts),
+        Feature::after_links(scales),
+        Feature::after_links(business_days),
+        // Its section is read by the line to the head office and by the exchange.
+        Feature::new(|_, _| Ok(None)).section::<CatalogueSettings>("catalogue"),
+        Feature::new(partners).commands::<ExchangeCommand<AtStore>>().section::<Partners>("exchange"),
+        Feature::new(licensing),
+    ]
 }
 
 fn accounts(host: &mut Host, ground: &Ground) -> Grown {
@@ -36,4 +56,50 @@ fn scales(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
 fn business_days(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
     let (store, links) = (ground.parts.store.clone(), links.reference());
     Ok(Some(days::pages(Days { store, database: host.database.clone(), clock: host.clock.clone(), links })))
+}
+
+fn licensing(host: &mut Host, ground: &Ground) -> Grown {
+    if !ground.parts.licensing {
+        return Ok(None);
+    }
+    licence::store::grow(host, &ground.parts.store, &ground.parts.tills, ground.above.clone())
+}
+
+/// `catalogue/publisher` writes the items of a store that owns them.
+fn partners(host: &mut Host, _: &Ground) -> Grown {
+    let changed = host.datasets_changed.clone();
+    let importer = (Owner::of(&host.sections) == Owner::Store).then(|| {
+        dataserver::tree::importer(&mut host.tree, &host.database, &host.clock, Arc::new(move || changed.ring()))
+    });
+    let writers = Writers::of_store(&host.folder, importer);
+    exchange::tree::grow(host, Arc::new(writers), true)
+}
+
+#[derive(Debug, clap::Args)]
+struct AtStore {
+    /// Settings of the store server.
+    #[arg(long, value_name = "FILE", default_value = "deploy/store.toml", global = true)]
+    config: PathBuf,
+}
+
+impl exchange::commands::Node for AtStore {
+    async fn open(&self, _create: bool) -> anyhow::Result<Opened> {
+        let store = settings::read(&self.config)?;
+        let at = store.server_location()?;
+        let is_missing = matches!(&at, Location::File(file) if !file.is_file());
+        anyhow::ensure!(!is_missing, "there is no {at}: start the store server first");
+        let database = Database::open_beside::<ServerMigrator>(&at).await;
+        let database = database.with_context(|| format!("the database {at} cannot be opened"))?;
+        let settings = store.sections.get::<Partners>().cloned().unwrap_or_default();
+        Ok(Opened { database, folder: nodes::store_folder(&store.data, &store.store), settings })
+    }
+
+    async fn intake(&self, Opened { database, folder, .. }: &Opened) -> anyhow::Result<Arc<dyn Intake>> {
+        if Owner::of(&settings::read(&self.config)?.sections) == Owner::HeadOffice {
+            return Ok(Arc::new(Writers::of_store(folder, None)));
+        }
+        let is_in_force = owner::is_taken_over(database).await?;
+        anyhow::ensure!(is_in_force, "restart the store server first, so that it takes over its items");
+        Ok(Arc::new(Writers::of_store(folder, Some(dataserver::tree::start_importer(database).await))))
+    }
 }
