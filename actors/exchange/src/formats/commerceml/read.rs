@@ -1,0 +1,171 @@
+//! Reads classifiers, goods and offers of versions 2.03 to 2.10, which real files mix freely.
+
+use std::fs::File;
+
+use anyhow::bail;
+use domain::quantity::Unit;
+use messages::v1::exchange::{ItemChange, Oddity, Record};
+use sheets::{cell, excerpt};
+use uuid::Uuid;
+
+use super::prices::PriceTypes;
+use super::{CommerceMl, KILOGRAM, ROOT, guid_digits, variant_code};
+use crate::format::Sink;
+use crate::xml::{Element, Reader};
+
+/// OKEI codes of what is counted: set, pair, pack, piece, kit, bottle.
+const PIECES: [&str; 6] = ["704", "715", "778", "796", "839", "868"];
+
+pub(super) fn catalogue(options: &CommerceMl, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+    let mut xml = Reader::new(input)?;
+    let mut reading = Reading { sink, prices: PriceTypes::new(options), replaces: false };
+    let mut is_full = false;
+    while let Some(start) = xml.next_start()? {
+        match (start.name.as_str(), xml.path().len()) {
+            (ROOT, 1) => {}
+            (other, 1) => {
+                bail!(Oddity::new(start.line, format!("not CommerceML: the root element is <{}>", excerpt(other))));
+            }
+            ("ПакетПредложений", 2) => {
+                is_full = start.attribute("СодержитТолькоИзменения") == Some("false")
+            }
+            ("Классификатор" | "Каталог" | "ИзмененияПакетаПредложений", 2) => {
+                is_full = false
+            }
+            (other, 2) => {
+                let reason = format!("{} skipped: only goods and offers are imported", excerpt(other));
+                reading.sink.oddity(start.line, reason);
+                xml.skip()?;
+            }
+            ("Группы" | "ТипыЦен" | "Товары" | "Предложения", 3) => {}
+            ("Группа", _) => reading.group(&xml.complete(start)?)?,
+            ("ТипЦены", _) => reading.prices.declare(&xml.complete(start)?)?,
+            ("Товар" | "Предложение", _) => {
+                // Only now, so that an empty package removes nothing.
+                if is_full && options.remove_missing && !std::mem::replace(&mut reading.replaces, true) {
+                    reading.sink.record(start.line, Record::ReplaceItems)?;
+                }
+                reading.item(&xml.complete(start)?)?;
+            }
+            _ => xml.skip()?,
+        }
+    }
+    Ok(())
+}
+
+struct Reading<'a> {
+    sink: &'a mut dyn Sink,
+    prices: PriceTypes<'a>,
+    replaces: bool,
+}
+
+impl Reading<'_> {
+    fn group(&mut self, group: &Element) -> anyhow::Result<()> {
+        match group.text_of("Ид").zip(group.text_of("Наименование")) {
+            Some((id, name)) => self.sink.record(group.line, Record::Group { id: id.into(), name: name.into() })?,
+            None => self.sink.oddity(group.line, "group skipped: it has no Ид or no Наименование".to_owned()),
+        }
+        listed(group, "Группы").try_for_each(|inner| self.group(inner))
+    }
+
+    fn item(&mut self, item: &Element) -> anyhow::Result<()> {
+        let id = ["Ид", "Артикул", "Штрихкод"].iter().find_map(|name| item.text_of(name)).unwrap_or_default();
+        let (product, variant) =
+            id.split_once('#').unwrap_or((id, item.text_of("ИдХарактеристики").unwrap_or_default()));
+        if product.is_empty() {
+            self.sink.oddity(item.line, format!("{} skipped: it has no Ид", item.name));
+            return Ok(());
+        }
+        let is_variant = !variant.is_empty() && Uuid::parse_str(variant) != Ok(Uuid::nil());
+        let is_offer = item.name == "Предложение";
+        let code = if is_variant { variant_code(product, variant) } else { product.to_owned() };
+        if is_deleted(item) {
+            if !is_variant && !is_offer {
+                for prefix in guid_digits(product).into_iter().chain([format!("{product}#")]) {
+                    self.sink.record(item.line, Record::RemoveVariants { prefix })?;
+                }
+            }
+            return self.sink.record(item.line, Record::RemoveItem { code });
+        }
+        if is_variant && self.replaces {
+            self.sink.record(item.line, ItemChange::of(product).into())?;
+        }
+        let mut change = ItemChange {
+            variant_of: is_variant.then(|| product.to_owned()),
+            name: name_of(item, is_variant),
+            group_id: item.text_of("Группы/Ид").map(str::to_owned),
+            unit: item.child("БазоваяЕдиница").and_then(|unit| self.unit(unit)),
+            add_barcodes: barcodes_of(item),
+            ..ItemChange::of(code)
+        };
+        // Up to 2.04 the catalogue tells variants apart, and their offers repeat the product's bare name.
+        if is_variant && is_offer && item.child("ХарактеристикиТовара").is_none() {
+            change.default_name = change.name.take_if(|name| !name.contains('('));
+        }
+        if let Some(rate) = listed(item, "СтавкиНалогов").find(|tax| is_vat(tax)).and_then(|tax| tax.child("Ставка"))
+        {
+            change.vat = cell::vat(&rate.text).ok();
+            if change.vat.is_none() {
+                self.sink.oddity(rate.line, format!("\"{}\" is not a VAT rate: ignored", excerpt(&rate.text)));
+            }
+        }
+        if let Some(prices) = item.child("Цены").filter(|prices| !prices.children.is_empty()) {
+            match self.prices.choose(prices, self.sink) {
+                Ok((price, includes_vat)) => (change.price, change.price_excludes_vat) = (Some(price), !includes_vat),
+                Err(why) => self.sink.oddity(prices.line, format!("price of {} skipped: {why}", excerpt(id))),
+            }
+        }
+        self.sink.record(item.line, change.into())
+    }
+
+    /// From 2.08 the text is the unit's code.
+    fn unit(&mut self, unit: &Element) -> Option<Unit> {
+        let text = Some(unit.text.as_str()).filter(|text| !text.is_empty());
+        let names = [text, unit.attribute("НаименованиеПолное"), unit.attribute("Код")].into_iter().flatten();
+        let known = names.clone().find_map(|name| match name {
+            KILOGRAM => Some(Unit::Kilogram),
+            code if PIECES.contains(&code) => Some(Unit::Piece),
+            name => cell::unit(name).ok(),
+        });
+        if let (None, Some(name)) = (known, names.map(excerpt).next()) {
+            self.sink.oddity(unit.line, format!("unit \"{name}\" is not supported: a new item is sold by the piece"));
+        }
+        known
+    }
+}
+
+fn listed<'a>(parent: &'a Element, list: &str) -> impl Iterator<Item = &'a Element> + use<'a> {
+    parent.child(list).into_iter().flat_map(|list| &list.children)
+}
+
+fn properties<'a>(item: &'a Element, name: &'a str) -> impl Iterator<Item = &'a str> {
+    let named = listed(item, "ЗначенияРеквизитов").filter(move |entry| entry.text_of("Наименование") == Some(name));
+    named.filter_map(|entry| entry.text_of("Значение"))
+}
+
+pub(super) fn is_vat(tax: &Element) -> bool {
+    let name = tax.text_of("Наименование").map(str::to_uppercase);
+    name.is_none_or(|name| ["НДС", "ПДВ", "VAT"].iter().any(|vat| name.contains(vat)))
+}
+
+fn is_deleted(item: &Element) -> bool {
+    let mark = item.text_of("ПометкаУдаления").or(properties(item, "ПометкаУдаления").next());
+    matches!(item.attribute("Статус").or(item.text_of("Статус")), Some("Удален" | "Удалён"))
+        || matches!(mark, Some("true" | "1"))
+}
+
+/// A variant's name gets its characteristics, unless it has them already.
+fn name_of(item: &Element, is_variant: bool) -> Option<String> {
+    let name = cell::single_spaced(item.text_of("Наименование")?);
+    let values: Vec<_> = listed(item, "ХарактеристикиТовара").filter_map(|entry| entry.text_of("Значение")).collect();
+    let brackets = name.split_once('(').map_or("", |(_, inside)| inside);
+    let is_named = values.iter().all(|value| name.split([' ', ',']).any(|word| word == *value))
+        || values.iter().any(|value| brackets.contains(value));
+    Some(if is_variant && !is_named { format!("{name} ({})", values.join(", ")) } else { name })
+}
+
+fn barcodes_of(item: &Element) -> Vec<String> {
+    let elements = item.all("Штрихкод").chain(item.all("ШтрихКод")).chain(listed(item, "Штрихкоды"));
+    let texts = elements.map(|barcode| barcode.text.as_str()).chain(properties(item, "Штрихкод"));
+    texts.filter(|barcode| !barcode.is_empty()).map(str::to_owned).collect()
+}

@@ -1,0 +1,182 @@
+//! Writes each receipt as a document of CommerceML 2.09. The schema fixes the order and the lengths of elements.
+
+use std::fmt::Display;
+use std::io::Write;
+
+use domain::money::Money;
+use domain::quantity::Unit;
+use domain::receipt::ReceiptKind;
+use domain::receipt::off::{self, OffBy};
+use domain::tender::TenderKind;
+use domain::vat::VatRate;
+use messages::v1::document::Document;
+use messages::v1::receipt::{Receipt, ReceiptLine, VatSum};
+
+use super::{CommerceMl, KILOGRAM, ROOT, id_of};
+use crate::amounts::is_vat_on_top;
+use crate::batch::Batch;
+use crate::xml::Writer;
+
+const DATE_TIME: &str = "%Y-%m-%dT%H:%M:%S";
+const BUYER: &str = "Розничный покупатель";
+
+pub(super) fn documents(options: &CommerceMl, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+    let mut xml = Writer::new();
+    xml.open(ROOT).attribute("xmlns", "urn:1C.ru:commerceml_2").attribute("ВерсияСхемы", "2.09");
+    // Not the time of writing: a second export must be the same file.
+    xml.attribute("ДатаФормирования", batch.newest.unwrap_or_default().format(DATE_TIME));
+    for next in batch.documents() {
+        if let Document::ReceiptClosed(receipt) = next? {
+            document(&mut xml, options, &receipt);
+            xml.drain_to(out)?;
+        }
+    }
+    Ok(out.write_all(xml.finish().as_bytes())?)
+}
+
+fn document(xml: &mut Writer, options: &CommerceMl, receipt: &Receipt) {
+    let Receipt { store, till, sequence, at, .. } = receipt;
+    let number = format!("{store}-{till}-{sequence}");
+    let operation = match receipt.kind {
+        ReceiptKind::Sale if options.sales_as_orders => "Заказ товара",
+        ReceiptKind::Sale => "Отпуск товара",
+        ReceiptKind::Return => "Возврат товара",
+    };
+    xml.open("Документ").leaf("Ид", receipt.uid).leaf("Номер", &number).leaf("Дата", at.date_naive());
+    xml.leaf("ХозОперация", operation).leaf("Роль", "Продавец");
+    xml.leaf("Валюта", &options.currency).leaf("Курс", 1).leaf("Сумма", receipt.total);
+    xml.open("Контрагенты").open("Контрагент").leaf("Ид", "retail-customer").leaf("Наименование", BUYER);
+    xml.leaf("ПолноеНаименование", BUYER).leaf("Роль", "Покупатель").close().close();
+    payments(xml, receipt, &number);
+    xml.leaf("Время", at.format("%H:%M:%S"));
+    let vat_on_top = is_vat_on_top(receipt);
+    taxes(xml, &receipt.vat, vat_on_top);
+    xml.open("Склады").open("Склад").leaf("Ид", store).leaf("Наименование", store).close().close();
+    let lines = receipt.lines.iter().filter(|line| !line.voided);
+    list(xml, ["Товары", "Товар"], lines, |xml, line| item(xml, line, vat_on_top));
+    let fiscal = receipt.fiscal.as_ref();
+    properties(
+        xml,
+        [
+            ("Касса", text(till)),
+            ("Смена", text(receipt.shift)),
+            ("Операционный день", text(receipt.business_day)),
+            ("Кассир", text(&receipt.operator)),
+            ("Карта покупателя", receipt.customer.clone()),
+            ("Чек продажи", receipt.of.and_then(text)),
+            ("Номер ФН", fiscal.and_then(|fiscal| text(&fiscal.device))),
+            ("Номер ФД", fiscal.and_then(|fiscal| text(fiscal.number))),
+            ("Фискальный признак", fiscal.and_then(|fiscal| text(&fiscal.sign))),
+        ],
+    );
+    xml.close();
+}
+
+/// Net of change, so that they add up to the document.
+fn payments(xml: &mut Writer, receipt: &Receipt, number: &str) {
+    let mut tenders = receipt.tenders.clone();
+    tenders.sort_by_key(|tender| tender.tender != TenderKind::Cash);
+    let mut change = receipt.change;
+    list(xml, ["Оплаты", "Оплата"], (1..).zip(tenders), |xml, (place, tender)| {
+        let given_back = change.min(tender.amount);
+        change -= given_back;
+        let reference = tender.proof.map_or_else(|| format!("{number}-{place}"), |proof| proof.reference);
+        xml.leaf("НомерДокумента", number).leaf("НомерТранзакции", format!("{reference:.255}"));
+        xml.leaf("ДатаОплаты", receipt.at.format(DATE_TIME)).leaf("СуммаОплаты", tender.amount - given_back);
+        xml.leaf("СпособОплаты", tender_name(tender.tender)).leaf("ИдСпособаОплаты", tender.tender.name());
+    });
+}
+
+fn tender_name(kind: TenderKind) -> &'static str {
+    match kind {
+        TenderKind::Cash => "Наличные",
+        TenderKind::Card => "Банковская карта",
+        TenderKind::Gift => "Подарочная карта",
+        TenderKind::Credit => "Кредит",
+        TenderKind::Points => "Бонусы",
+        TenderKind::Qr => "QR-код",
+        TenderKind::Prepaid => "Предоплата",
+        TenderKind::Exchange => "Обмен товара",
+    }
+}
+
+fn item(xml: &mut Writer, line: &ReceiptLine, vat_on_top: bool) {
+    xml.leaf("Ид", format!("{:.80}", id_of(&line.code.0))).leaf("Наименование", format!("{:.255}", line.name));
+    let (code, full_name, international, name) = match line.unit {
+        Unit::Piece => ("796", "Штука", "PCE", "шт"),
+        Unit::Kilogram => (KILOGRAM, "Килограмм", "KGM", "кг"),
+    };
+    xml.open("БазоваяЕдиница").attribute("Код", code).attribute("НаименованиеПолное", full_name);
+    xml.attribute("МеждународноеСокращение", international).text(name).close();
+    xml.open("СтавкиНалогов").open("СтавкаНалога").leaf("Наименование", "НДС");
+    xml.leaf("Ставка", rate_name(line.vat_rate)).close().close();
+    let kind = if line.load { "Услуга" } else { "Товар" };
+    // The schema allows two decimals in a price.
+    let exact_price = text(line.unit_price).filter(|_| line.unit_price.exact().is_none());
+    properties(
+        xml,
+        [
+            ("ВидНоменклатуры", text(kind)),
+            ("ТипНоменклатуры", text(kind)),
+            ("Точная цена", exact_price),
+            ("Код маркировки", line.mark.clone()),
+        ],
+    );
+    xml.leaf("ЦенаЗаЕдиницу", line.unit_price.rounded()).leaf("Количество", line.quantity);
+    xml.leaf("Сумма", line.amount - if vat_on_top { line.vat } else { Money::ZERO });
+    taxes(xml, &[VatSum { rate: line.vat_rate, amount: line.vat }], vat_on_top);
+    let parts = if line.off.is_empty() { &off::parts_of(line.discount, line.points) } else { &line.off };
+    list(xml, ["Скидки", "Скидка"], parts, |xml, part| {
+        let name = match part.by {
+            OffBy::Points => "Бонусы",
+            OffBy::Hand => "Скидка",
+            OffBy::Rounding => "Округление",
+        };
+        xml.leaf("Наименование", name).leaf("Сумма", part.amount).leaf("УчтеноВСумме", true);
+    });
+}
+
+fn taxes(xml: &mut Writer, sums: &[VatSum], vat_on_top: bool) {
+    list(xml, ["Налоги", "Налог"], sums, |xml, vat| {
+        xml.leaf("Наименование", "НДС").leaf("УчтеноВСумме", !vat_on_top);
+        xml.leaf("Сумма", vat.amount).leaf("Ставка", rate_name(vat.rate));
+    });
+}
+
+fn rate_name(rate: VatRate) -> String {
+    if rate == VatRate::None { "Без налога".to_owned() } else { rate.to_string() }
+}
+
+fn text(value: impl Display) -> Option<String> {
+    Some(value.to_string())
+}
+
+fn properties(xml: &mut Writer, values: impl IntoIterator<Item = (&'static str, Option<String>)>) {
+    let present = values.into_iter().filter_map(|(name, value)| Some((name, value?)));
+    list(
+        xml,
+        ["ЗначенияРеквизитов", "ЗначениеРеквизита"],
+        present,
+        |xml, (name, value)| {
+            xml.leaf("Наименование", name).leaf("Значение", format!("{value:.1000}"));
+        },
+    );
+}
+
+/// The schema allows no empty list.
+fn list<T>(
+    xml: &mut Writer,
+    [list, entry]: [&'static str; 2],
+    values: impl IntoIterator<Item = T>,
+    mut write: impl FnMut(&mut Writer, T),
+) {
+    let mut values = values.into_iter().peekable();
+    if values.peek().is_some() {
+        xml.open(list);
+        for value in values {
+            write(xml.open(entry), value);
+            xml.close();
+        }
+        xml.close();
+    }
+}
