@@ -1,0 +1,258 @@
+//! Reads `goods-catalog` and `cards-catalog` files.
+
+use std::collections::BTreeSet;
+use std::io::Read;
+use std::str::FromStr;
+
+use chrono::{NaiveDateTime, NaiveTime, TimeDelta};
+use domain::money::Price;
+use domain::quantity::{Quantity, Unit};
+use domain::vat::VatRate;
+use messages::v1::exchange::{CustomerChange, ItemChange, Oddity, Record};
+use sheets::{Decimals, cell, excerpt};
+
+use super::{END_OF_DAY, local_time};
+use crate::format::Sink;
+use crate::xml::{Element, Reader};
+
+const CODE: &str = "marking-of-the-good";
+const NOTES_MAX: usize = 100;
+/// An end date further off than this stands for "no end".
+const FAR_FUTURE: TimeDelta = TimeDelta::days(366);
+
+pub(super) fn read(input: impl Read, shop: Option<u32>, sink: &mut dyn Sink) -> anyhow::Result<()> {
+    let mut reader = Reader::new(input)?;
+    let (now, shop) = (sink.now(), shop.map(|shop| shop.to_string()));
+    let mut catalogue = Catalogue { sink, now, shop, notes: BTreeSet::new() };
+    while let Some(start) = reader.next_start()? {
+        let (line, name) = (start.line, excerpt(&start.name));
+        let record = match (reader.path().len(), name.as_str()) {
+            (1, "goods-catalog" | "cards-catalog") => continue,
+            (1, _) => Err(Oddity::new(line, format!("expected <goods-catalog> or <cards-catalog>, found <{name}>")))?,
+            (_, "good") => catalogue.good(&reader.complete(start)?),
+            (_, "price-entry") => catalogue.price_alone(&reader.complete(start)?),
+            (_, "bar-code") => catalogue.barcode_alone(&reader.complete(start)?),
+            (_, "max-discount-restriction") => catalogue.discount_limit(&reader.complete(start)?),
+            (_, "internal-card") => catalogue.card(&reader.complete(start)?),
+            _ => {
+                catalogue.note(line, format!("<{name}> is not supported: all are skipped"));
+                reader.skip()?;
+                continue;
+            }
+        };
+        match record {
+            Ok(Some(record)) => catalogue.sink.record(line, record)?,
+            Ok(None) => {}
+            Err(oddity) => catalogue.sink.oddity(oddity.line, format!("{}: <{name}> skipped", oddity.reason)),
+        }
+    }
+    Ok(())
+}
+
+/// An error skips the element.
+type Found<T> = Result<Option<T>, Oddity>;
+
+struct Catalogue<'a> {
+    sink: &'a mut dyn Sink,
+    now: NaiveDateTime,
+    /// A catalogue has one price for an item, so it follows one shop: by default the first that the file names.
+    shop: Option<String>,
+    notes: BTreeSet<String>,
+}
+
+impl Catalogue<'_> {
+    fn good(&mut self, good: &Element) -> Found<Record> {
+        let mut item = ItemChange::of(required(good, CODE)?);
+        if is_set(good, "delete-from-cash")? || is_set(good, "deleted")? {
+            return Ok(self.is_for_our_shop(&[good]).then_some(Record::RemoveItem { code: item.code }));
+        }
+        item.name = field(good, "name").or(field(good, "fullname")).map(str::to_owned);
+        item.group = good.text_of("group/name").map(str::to_owned);
+        item.vat = parsed(good, "vat", |text| match text.parse() {
+            Ok(rate) if Quantity::from_thousandths(-1000) == rate => Some(VatRate::None),
+            _ => cell::vat(text).ok(),
+        })?;
+        item.unit = match (field(good, "product-type"), self.optional::<Quantity>(good, "precision")) {
+            (Some("ProductWeightEntity"), _) => Some(Unit::Kilogram),
+            (Some("ProductPieceWeightEntity"), _) => Some(Unit::Piece),
+            (_, Some(step)) if !step.is_whole() => Some(Unit::Kilogram),
+            (Some(_), _) | (_, Some(_)) => Some(Unit::Piece),
+            (None, None) => good.text_of("measure-type/name").and_then(|name| cell::unit(name).ok()),
+        };
+        // Some ERPs put the barcode here for goods that never see a scale.
+        if item.unit != Some(Unit::Piece) || field(good, "product-type") == Some("ProductPieceWeightEntity") {
+            item.plu = self.optional(good, "plu-number");
+        }
+        item.marked = good.child("mark-type").map(|kind| !kind.text.is_empty());
+        item.min_age = self.optional(good, "age-limit");
+        item.shelf_life_days = self.optional(good, "use-by-date");
+        item.ingredients = field(good, "composition").map(str::to_owned);
+
+        let mut prices = Vec::new();
+        for entry in good.all("price-entry") {
+            prices.extend(self.price(entry, good)?);
+        }
+        for barcode in good.all("bar-code") {
+            if let Err(oddity) = self.barcode(barcode, &mut item) {
+                self.sink.oddity(oddity.line, format!("{}: barcode skipped", oddity.reason));
+            }
+        }
+        if let Some((_, price)) = prices.into_iter().max_by_key(|(begin, price)| (price.is_some(), *begin)) {
+            (item.price, item.price_withdrawn) = (price, price.is_none());
+        }
+        Ok(Some(item.into()))
+    }
+
+    fn price_alone(&mut self, entry: &Element) -> Found<Record> {
+        let Some((_, price)) = self.price(entry, entry)? else { return Ok(None) };
+        Ok(Some(
+            ItemChange { price, price_withdrawn: price.is_none(), ..ItemChange::of(required(entry, CODE)?) }.into(),
+        ))
+    }
+
+    /// The retail price and its start, if it is in force. A deleted one is `None`: that is how an ERP stops a sale.
+    fn price(&mut self, entry: &Element, good: &Element) -> Found<(Option<NaiveDateTime>, Option<Price>)> {
+        if let Some(number) = parsed(entry, "number", |text| text.parse::<u32>().ok())?.filter(|number| *number != 1) {
+            self.note(entry.line, format!("prices number {number} are skipped: only price 1 is used"));
+            return Ok(None);
+        }
+        if !self.is_for_our_shop(&[entry, good]) || !self.is_in_force(entry, "begin-date", "end-date")? {
+            return Ok(None);
+        }
+        if is_set(entry, "deleted")? {
+            return Ok(Some((None, None)));
+        }
+        required(entry, "price")?;
+        let begin = parsed(entry, "begin-date", |text| local_time(text, NaiveTime::MIN))?;
+        Ok(Some((begin, parsed(entry, "price", |text| cell::price(text, Decimals::Point).ok())?)))
+    }
+
+    fn barcode_alone(&mut self, barcode: &Element) -> Found<Record> {
+        if field(barcode, CODE).is_none() && is_set(barcode, "deleted")? {
+            return Ok(Some(Record::RemoveBarcode { barcode: required(barcode, "code")? }));
+        }
+        let mut item = ItemChange::of(required(barcode, CODE)?);
+        self.barcode(barcode, &mut item)?;
+        Ok(Some(item.into()))
+    }
+
+    fn barcode(&mut self, barcode: &Element, item: &mut ItemChange) -> Result<(), Oddity> {
+        let code = required(barcode, "code")?;
+        if is_set(barcode, "deleted")? {
+            item.remove_barcodes.push(code);
+            return Ok(());
+        }
+        // The till would charge one unit for the whole pack.
+        if parsed(barcode, "count", |text| text.parse::<Quantity>().ok())?.is_some_and(|count| count != Quantity::ONE) {
+            return Err(Oddity::new(barcode.line, format!("{} stands for a pack, not one unit", excerpt(&code))));
+        }
+        if let Some(price) = barcode.child("price-entry") {
+            self.note(price.line, "prices of barcodes are skipped: the item's price applies".to_owned());
+        }
+        item.add_barcodes.push(code);
+        Ok(())
+    }
+
+    fn discount_limit(&mut self, limit: &Element) -> Found<Record> {
+        let is_lifted = is_set(limit, "deleted")?;
+        let is_zero = parsed(limit, "value", |text| text.parse().ok())? == Some(Price::ZERO);
+        if field(limit, "subject-type") != Some("GOOD") || !(is_lifted || is_zero) {
+            return Err(Oddity::new(limit.line, "only a limit of 0 on one item is supported"));
+        }
+        let item = ItemChange { discountable: Some(is_lifted), ..ItemChange::of(required(limit, "subject-code")?) };
+        let applies =
+            self.is_for_our_shop(&[limit]) && (is_lifted || self.is_in_force(limit, "since-date", "till-date")?);
+        Ok(applies.then(|| item.into()))
+    }
+
+    fn card(&mut self, card: &Element) -> Found<Record> {
+        let mut customer = CustomerChange { cards: vec![required(card, "number")?], ..CustomerChange::default() };
+        let end = parsed(card, "expiration-date", |text| local_time(text, END_OF_DAY))?;
+        customer.blocked = match is_set(card, "deleted")? || end.is_some_and(|end| end < self.now) {
+            true => Some(true),
+            false => field(card, "status").map(|status| !status.eq_ignore_ascii_case("ACTIVE")),
+        };
+        if self.optional::<Price>(card, "amount").is_some_and(|amount| !amount.is_zero()) {
+            self.note(card.line, "amounts of cards are ignored: they are past purchases, not points".to_owned());
+        }
+        if let Some(client) = card.child("client") {
+            let names = ["last-name", "first-name", "middle-name"].into_iter().filter_map(|name| field(client, name));
+            customer.name = Some(names.collect::<Vec<_>>().join(" ")).filter(|name| !name.is_empty());
+            customer.phone = field(client, "mobile-phone").map(str::to_owned);
+            let birthday = parsed(client, "birth-date", |text| local_time(text, NaiveTime::MIN));
+            customer.birthday = self.or_ignored(birthday).map(|time| time.date());
+        }
+        Ok(Some(Record::Customer(Box::new(customer))))
+    }
+
+    /// By the first of `elements` that names shops.
+    fn is_for_our_shop(&mut self, elements: &[&Element]) -> bool {
+        let Some(shops) = elements.iter().find_map(|element| element.text_of("shop-indices")) else { return true };
+        let (line, mut shops) = (elements[0].line, shops.split_whitespace());
+        if let Some(ours) = &self.shop {
+            return shops.any(|shop| shop == ours);
+        }
+        let first = excerpt(shops.next().unwrap_or_default());
+        self.sink.oddity(line, format!("only the prices of shop {first} are used: choose with the option price_shop"));
+        self.shop = Some(first);
+        true
+    }
+
+    /// Nothing is scheduled, so whatever starts or ends later is named.
+    fn is_in_force(&mut self, element: &Element, begin: &str, end: &str) -> Result<bool, Oddity> {
+        let begin = parsed(element, begin, |text| local_time(text, NaiveTime::MIN))?;
+        let end = parsed(element, end, |text| local_time(text, END_OF_DAY))?;
+        let (is_in_force, remark) = match (begin, end) {
+            (Some(begin), _) if begin > self.now => (false, format!("starts on {begin}: skipped, send it again then")),
+            (_, Some(end)) if end < self.now => (false, format!("ended on {}: skipped", end.date())),
+            (_, Some(end)) if end - self.now < FAR_FUTURE => {
+                (true, format!("will not end by itself on {}: send what follows it then", end.date()))
+            }
+            _ => return Ok(true),
+        };
+        self.sink.oddity(element.line, format!("<{}> {remark}", element.name));
+        Ok(is_in_force)
+    }
+
+    /// A field without which the element is still of use.
+    fn optional<T: FromStr>(&mut self, element: &Element, name: &str) -> Option<T> {
+        self.or_ignored(parsed(element, name, |text| text.parse().ok()))
+    }
+
+    fn or_ignored<T>(&mut self, found: Found<T>) -> Option<T> {
+        found.map_err(|oddity| self.sink.oddity(oddity.line, format!("{}: ignored", oddity.reason))).ok()?
+    }
+
+    /// An oddity that is named once in a file.
+    fn note(&mut self, line: u64, reason: String) {
+        if self.notes.len() < NOTES_MAX && self.notes.insert(reason.clone()) {
+            self.sink.oddity(line, reason);
+        }
+    }
+}
+
+/// A value with its line, from an attribute, a child or a `plugin-property`.
+fn located<'a>(element: &'a Element, name: &str) -> Option<(u64, &'a str)> {
+    let of_child = |child: &'a Element| match child.name.as_str() {
+        "plugin-property" if child.attribute("key") == Some(name) => Some((child.line, child.attribute("value")?)),
+        other => (other == name && !child.text.is_empty()).then_some((child.line, child.text.as_str())),
+    };
+    element.attribute(name).map(|value| (element.line, value)).or_else(|| element.children.iter().find_map(of_child))
+}
+
+fn field<'a>(element: &'a Element, name: &str) -> Option<&'a str> {
+    located(element, name).map(|(_, text)| text)
+}
+
+fn required(element: &Element, name: &str) -> Result<String, Oddity> {
+    field(element, name).map(str::to_owned).ok_or_else(|| Oddity::new(element.line, format!("{name} is missing")))
+}
+
+fn parsed<T>(element: &Element, name: &str, parse: impl Fn(&str) -> Option<T>) -> Found<T> {
+    let Some((line, text)) = located(element, name) else { return Ok(None) };
+    parse(text).map(Some).ok_or_else(|| Oddity::new(line, format!("invalid {name} \"{}\"", excerpt(text))))
+}
+
+fn is_set(element: &Element, name: &str) -> Result<bool, Oddity> {
+    Ok(parsed(element, name, |text| cell::flag(text).ok())? == Some(true))
+}

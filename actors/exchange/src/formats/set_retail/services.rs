@@ -1,0 +1,171 @@
+//! The SOAP services that an ERP calls, at the addresses of a Set Retail server.
+
+use std::fs::File;
+use std::io::{BufWriter, Seek, Write};
+
+use actix_web::error::ErrorNotFound;
+use actix_web::web::{Data, Payload, block};
+use actix_web::{HttpRequest, HttpResponse};
+use anyhow::{Context, anyhow};
+use sheets::excerpt;
+use web::routes::{Guarded, get, post};
+
+use super::{KIND, PURCHASES, REPORTS, Report, SetRetail, push};
+use crate::journal::State;
+use crate::partner::{Exchange, Partner};
+use crate::serve;
+use crate::soap::wsdl::Field::{Attribute, Group, Value};
+use crate::soap::wsdl::{Field, Operation, Service};
+use crate::soap::{self, Fault};
+use crate::xml::{Element, Writer};
+
+const PACKAGE_ID_BYTES_MAX: usize = 100;
+const STATUS_ERROR: i8 = -1;
+const STATUS_WORKING: i8 = 2;
+const STATUS_DONE: i8 = 3;
+
+pub(super) fn routes() -> Vec<Guarded> {
+    let both = |path| [get(path, None, |route| route.to(describe)), post(path, None, |route| route.to(call))];
+    ["/SET-ERPIntegration/{service}", "/SET-ERPIntegration/SET/{service}"].into_iter().flat_map(both).collect()
+}
+
+#[derive(Clone, Copy)]
+enum Role {
+    Import { operation: &'static str, field: &'static str },
+    Feedback,
+    Export,
+}
+
+fn service(name: &str) -> Option<(Role, Service)> {
+    let import = |operation, field| Role::Import { operation, field };
+    let (role, domain) = match name {
+        "WSGoodsCatalogImport" => (import("getGoodsCatalog", "goodsCatalogXML"), "plugins.products"),
+        "WSCardsCatalogImport" => (import("getCardsCatalog", "cardsCatalogXML"), "webservice.importing.plugins.cards"),
+        "FeedbackWS" => (Role::Feedback, "feedback"),
+        "FiscalInfoExport" => (Role::Export, "plugins.operday"),
+        _ => return None,
+    };
+    let namespace = format!("http://{domain}.ERPIntegration.crystals.ru/");
+    Some((role, Service { name: name.to_owned(), namespace, operations: operations(role) }))
+}
+
+fn operations(role: Role) -> Vec<Operation> {
+    let of = |name: String, input: &[Field], output| Operation { name, input: input.to_vec(), output: vec![output] };
+    match role {
+        Role::Import { operation, field } => {
+            let (input, output) = ([Value(field, "base64Binary"), Value("TI", "string")], Value("return", "boolean"));
+            vec![of(operation.to_owned(), &input[..1], output), of(format!("{operation}WithTi"), &input, output)]
+        }
+        Role::Feedback => {
+            const PACKAGE: &[Field] =
+                &[Value("description", "string"), Attribute("ti", "string"), Attribute("status", "int")];
+            const STATUS: Field = Group("xmlGetstatus", &[Group("import", PACKAGE)]);
+            vec![of("getPackageStatus".to_owned(), &[STATUS], STATUS)]
+        }
+        Role::Export => {
+            let file = Value("return", "base64Binary");
+            let period = [Value("fromDate", "dateTime"), Value("toDate", "dateTime")];
+            let pulls = |Report { title, .. }| {
+                let mut params = vec![Value("dateOperDay", "date"), Value("shopNumber", "string")];
+                params.extend([Value("cashNumber", "long"), Value("shiftNumber", "long")]);
+                params.extend((title == PURCHASES.title).then_some(Value("purchaseNumber", "long")));
+                [("OperDay", &params[..1]), ("Params", &params[..]), ("Period", &period[..])]
+                    .map(|(by, input)| of(format!("get{title}By{by}"), input, file))
+            };
+            REPORTS.into_iter().flat_map(pulls).collect()
+        }
+    }
+}
+
+/// A WSDL holds nothing of the chain, and tools fetch it without credentials.
+async fn describe(request: HttpRequest, exchange: Data<Exchange>) -> actix_web::Result<HttpResponse> {
+    let name = request.match_info().query("service");
+    let pushed = || REPORTS.into_iter().map(push::service).find(|service| service.name == name);
+    let is_in_use = exchange.partners().iter().any(|partner| partner.settings.format == KIND.name);
+    let service = service(name).map(|(_, service)| service).or_else(pushed).filter(|_| is_in_use);
+    let connection = request.connection_info();
+    let address = format!("{}://{}{}", connection.scheme(), connection.host(), request.path());
+    Ok(soap::answer(&mut service.ok_or_else(no_such_service)?.wsdl(&address)))
+}
+
+async fn call(request: HttpRequest, payload: Payload) -> actix_web::Result<HttpResponse> {
+    let partner = serve::caller(&request, KIND.name)?;
+    let (role, service) = service(request.match_info().query("service")).ok_or_else(no_such_service)?;
+    let mut body = partner.temp_file()?;
+    serve::receive(&partner, payload, &mut body).await?;
+    body.rewind()?;
+    Ok(answer(&partner, role, &service, body).await.unwrap_or_else(Fault::into_response))
+}
+
+fn no_such_service() -> actix_web::Error {
+    ErrorNotFound("No such service.")
+}
+
+async fn answer(partner: &Partner, role: Role, service: &Service, body: File) -> Result<HttpResponse, Fault> {
+    let field = if let Role::Import { field, .. } = role { field } else { "" };
+    let mut file = BufWriter::new(partner.temp_file()?);
+    let (call, file) = block(move || (soap::read(body, field, &mut file), file.into_inner())).await?;
+    let (file, call) = (file?, call.map_err(Fault::Client)?);
+    if !service.operations.iter().any(|operation| operation.name == call.name) {
+        return Err(Fault::Client(anyhow!("{} has no operation {}", service.name, excerpt(&call.name))));
+    }
+    let mut xml = soap::message(&service.namespace, &format!("{}Response", call.name));
+    match role {
+        Role::Import { .. } => {
+            import(partner, &call, field, file).await?;
+            Ok(soap::answer(xml.leaf("return", true)))
+        }
+        Role::Feedback => feedback(partner, &call, xml).await,
+        Role::Export => export(partner, &call, xml).await,
+    }
+}
+
+/// A package with an id is applied in the background: the ERP asks for its status.
+async fn import(partner: &Partner, call: &Element, field: &str, file: File) -> Result<(), Fault> {
+    call.child(field).with_context(|| format!("{field} is missing")).map_err(Fault::Client)?;
+    match call.text_of("TI").or(call.text_of("ti")) {
+        Some(id) => Ok(partner.submit(&format!("{field} {id}"), package_id(Some(id))?, file).await?),
+        None => match partner.import(field, None, file).await? {
+            entry if entry.state == State::Failed => Err(Fault::Client(anyhow!(entry.answer))),
+            _ => Ok(()),
+        },
+    }
+}
+
+fn package_id(id: Option<&str>) -> Result<&str, Fault> {
+    let id = id.filter(|id| id.len() <= PACKAGE_ID_BYTES_MAX && !id.contains(char::is_control));
+    id.ok_or_else(|| Fault::Client(anyhow!("the package id (TI) must be text of 1 to {PACKAGE_ID_BYTES_MAX} bytes")))
+}
+
+async fn feedback(partner: &Partner, call: &Element, mut xml: Writer) -> Result<HttpResponse, Fault> {
+    let id = package_id(call.child("xmlGetstatus/import").and_then(|package| package.attribute("ti")))?;
+    let entry = partner.import_state(id).await?;
+    let status = match entry.as_ref().map(|entry| entry.state) {
+        Some(State::Waiting | State::Working) => STATUS_WORKING,
+        Some(State::Done | State::Repeated) => STATUS_DONE,
+        Some(State::Failed) | None => STATUS_ERROR,
+    };
+    xml.open("xmlGetstatus").open("import").attribute("ti", id).attribute("status", status);
+    xml.open("description").text(entry.as_ref().map_or("unknown package", |entry| &entry.answer));
+    for (line, reason) in entry.iter().flat_map(|entry| &entry.oddities) {
+        xml.text(format!("\nline {line}: {reason}"));
+    }
+    Ok(soap::answer(&mut xml))
+}
+
+async fn export(partner: &Partner, call: &Element, mut xml: Writer) -> Result<HttpResponse, Fault> {
+    let format = partner.options::<SetRetail>().context("the partner has another format")?.clone();
+    let report = REPORTS.into_iter().find(|report| call.name.contains(report.title)).context("unknown report")?;
+    let (period, filter) = format.read_call(call).map_err(Fault::Client)?;
+    let batch = partner.period(&period, report.stream).await?;
+    let (mut plain, mut answer) = (BufWriter::new(partner.temp_file()?), partner.temp_file()?);
+    let answer = block(move || -> anyhow::Result<File> {
+        format.write_report(&batch, &filter, &mut plain)?;
+        plain.rewind()?;
+        soap::attach(&mut xml, "return", plain.get_ref(), &mut answer)?;
+        answer.write_all(xml.finish().as_bytes())?;
+        answer.rewind()?;
+        Ok(answer)
+    });
+    Ok(HttpResponse::Ok().content_type(soap::CONTENT_TYPE).body(serve::body(answer.await??)))
+}

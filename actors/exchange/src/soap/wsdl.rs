@@ -1,0 +1,104 @@
+//! Describes a SOAP service in WSDL 1.1.
+
+use crate::xml::Writer;
+
+#[derive(Debug)]
+pub struct Service {
+    pub name: String,
+    pub namespace: String,
+    pub operations: Vec<Operation>,
+}
+
+#[derive(Debug)]
+pub struct Operation {
+    pub name: String,
+    pub input: Vec<Field>,
+    pub output: Vec<Field>,
+}
+
+/// Every field is optional. Types are those of XML Schema, such as "date".
+#[derive(Clone, Copy, Debug)]
+pub enum Field {
+    Value(&'static str, &'static str),
+    Attribute(&'static str, &'static str),
+    Group(&'static str, &'static [Field]),
+}
+
+impl Service {
+    /// `address` is the URL at which the service answers.
+    pub fn wsdl(&self, address: &str) -> Writer {
+        let Service { name, namespace, operations } = self;
+        let messages = || operations.iter().flat_map(Operation::messages);
+        let mut xml = Writer::new();
+        xml.open("definitions").attribute("name", name).attribute("targetNamespace", namespace);
+        xml.attribute("xmlns", "http://schemas.xmlsoap.org/wsdl/").attribute("xmlns:tns", namespace);
+        xml.attribute("xmlns:soap", "http://schemas.xmlsoap.org/wsdl/soap/");
+
+        xml.open("types").open("xs:schema").attribute("targetNamespace", namespace);
+        xml.attribute("xmlns:xs", "http://www.w3.org/2001/XMLSchema");
+        for (_, message, fields) in messages() {
+            complex_type(xml.open("xs:element").attribute("name", message), fields).close();
+        }
+        xml.close().close();
+
+        for (_, message, _) in messages() {
+            xml.open("message").attribute("name", &message).open("part").attribute("name", "parameters");
+            xml.attribute("element", format!("tns:{message}")).close().close();
+        }
+
+        xml.open("portType").attribute("name", name);
+        for operation in operations {
+            xml.open("operation").attribute("name", &operation.name);
+            for (direction, message, _) in operation.messages() {
+                xml.open(direction).attribute("message", format!("tns:{message}")).close();
+            }
+            xml.close();
+        }
+        xml.close();
+
+        xml.open("binding").attribute("name", format!("{name}Binding")).attribute("type", format!("tns:{name}"));
+        xml.open("soap:binding").attribute("style", "document");
+        xml.attribute("transport", "http://schemas.xmlsoap.org/soap/http").close();
+        for operation in operations {
+            xml.open("operation").attribute("name", &operation.name);
+            xml.open("soap:operation").attribute("soapAction", "").close();
+            for (direction, ..) in operation.messages() {
+                xml.open(direction).open("soap:body").attribute("use", "literal").close().close();
+            }
+            xml.close();
+        }
+        xml.close();
+
+        xml.open("service").attribute("name", name).open("port").attribute("name", format!("{name}Port"));
+        xml.attribute("binding", format!("tns:{name}Binding")).open("soap:address").attribute("location", address);
+        xml
+    }
+}
+
+impl Operation {
+    fn messages(&self) -> [(&'static str, String, &[Field]); 2] {
+        [("input", self.name.clone(), &self.input), ("output", format!("{}Response", self.name), &self.output)]
+    }
+}
+
+fn complex_type<'a>(xml: &'a mut Writer, fields: &[Field]) -> &'a mut Writer {
+    xml.open("xs:complexType").open("xs:sequence");
+    for field in fields {
+        match field {
+            Field::Value(name, kind) => optional(xml, name).attribute("type", format!("xs:{kind}")).close(),
+            Field::Group(name, fields) => complex_type(optional(xml, name), fields).close(),
+            Field::Attribute(..) => continue,
+        };
+    }
+    xml.close();
+    for field in fields {
+        if let Field::Attribute(name, kind) = field {
+            xml.open("xs:attribute").attribute("name", name).attribute("type", format!("xs:{kind}")).close();
+        }
+    }
+    xml.close()
+}
+
+fn optional<'a>(xml: &'a mut Writer, name: &str) -> &'a mut Writer {
+    xml.open("xs:element").attribute("name", name).attribute("minOccurs", 0)
+}

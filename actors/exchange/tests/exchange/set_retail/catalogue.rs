@@ -1,0 +1,136 @@
+//! Goods, prices and cards as ERPs send them.
+
+use domain::quantity::Unit;
+use domain::vat::VatRate;
+use messages::v1::exchange::{CustomerChange, ItemChange, Record};
+use serde_json::{Value, json};
+
+use super::FORMAT;
+use crate::office;
+
+pub(super) const ONE_PRICE: &str = "<goods-catalog><price-entry marking-of-the-good='A' price='1.50'/></goods-catalog>";
+
+/// The records, and the oddities as "line: reason".
+fn read(options: Value, file: &str) -> (Vec<Record>, Vec<String>) {
+    let found = office::read(FORMAT, options, file.as_bytes()).expect("a complete file");
+    (found.records, found.oddities.iter().map(|(line, reason)| format!("{line}: {reason}")).collect())
+}
+
+fn priced(code: &str, price: &str) -> Record {
+    ItemChange { price: price.parse().ok(), ..ItemChange::of(code) }.into()
+}
+
+#[test]
+fn goods_come_whole_or_in_parts() {
+    let file = r#"<goods-catalog>
+        <good marking-of-the-good="0042">
+            <name>Сыр "Гауда"</name><vat>-1.0</vat><delete-from-cash>false</delete-from-cash>
+            <group id="2"><name>Cheese</name><parent-group id="1"><name>Food</name></parent-group></group>
+            <product-type>ProductWeightEntity</product-type><mark-type>MILK</mark-type>
+            <plugin-property key="plu-number" value="42"/><plugin-property key="use-by-date" value="10"/>
+            <bar-code code="4600000000015"><count>1.0</count></bar-code><bar-code code="2100042" deleted="true"/>
+            <price-entry price="749.990" deleted="false"><number>1</number></price-entry>
+        </good>
+        <bar-code marking-of-the-good="B" code="4600000000022"/>
+        <max-discount-restriction subject-type="GOOD" subject-code="B" value="0"/>
+        <good marking-of-the-good="C"><delete-from-cash>true</delete-from-cash></good>
+        <good marking-of-the-good="D"><price-entry price="1" deleted="true"/></good>
+    </goods-catalog>"#;
+    let cheese = ItemChange {
+        name: Some("Сыр \"Гауда\"".into()),
+        price: "749.99".parse().ok(),
+        vat: Some(VatRate::None),
+        unit: Some(Unit::Kilogram),
+        group: Some("Cheese".into()),
+        add_barcodes: vec!["4600000000015".into()],
+        remove_barcodes: vec!["2100042".into()],
+        plu: Some(42),
+        marked: Some(true),
+        shelf_life_days: Some(10),
+        ..ItemChange::of("0042")
+    };
+    let expected = vec![
+        cheese.into(),
+        ItemChange { add_barcodes: vec!["4600000000022".into()], ..ItemChange::of("B") }.into(),
+        ItemChange { discountable: Some(false), ..ItemChange::of("B") }.into(),
+        Record::RemoveItem { code: "C".into() },
+        ItemChange { price_withdrawn: true, ..ItemChange::of("D") }.into(),
+    ];
+    assert_eq!(read(json!({}), file), (expected, vec![]));
+}
+
+#[test]
+fn only_the_retail_price_in_force_is_taken() {
+    let file = r#"<goods-catalog><good marking-of-the-good="A">
+        <price-entry price="10"><begin-date>2020-02-01T00:00:00</begin-date><end-date>2100-01-01</end-date></price-entry>
+        <price-entry price="11"><begin-date>2020-01-01+03:00</begin-date></price-entry>
+        <price-entry price="12"><begin-date>2099-01-01T00:00:00.000Z</begin-date></price-entry>
+        <price-entry price="13"><begin-date>2020-03-01</begin-date><end-date>2020-03-02</end-date></price-entry>
+        <price-entry price="14"><number>2</number></price-entry>
+        <price-entry price="15" deleted="true"><begin-date>2020-04-01</begin-date></price-entry>
+    </good></goods-catalog>"#;
+    let (records, oddities) = read(json!({}), file);
+    assert_eq!(records, [priced("A", "10")]);
+    let expected = [
+        "4: <price-entry> starts on 2099-01-01 00:00:00: skipped, send it again then",
+        "5: <price-entry> ended on 2020-03-02: skipped",
+        "6: prices number 2 are skipped: only price 1 is used",
+    ];
+    assert_eq!(oddities, expected);
+}
+
+#[test]
+fn prices_follow_one_shop() {
+    let file = r#"<goods-catalog>
+        <price-entry marking-of-the-good="A" price="10"><shop-indices>1 22</shop-indices></price-entry>
+        <price-entry marking-of-the-good="A" price="20"><shop-indices>3 2</shop-indices></price-entry>
+        <good marking-of-the-good="A"><shop-indices>4</shop-indices><delete-from-cash>true</delete-from-cash></good>
+    </goods-catalog>"#;
+    assert_eq!(read(json!({ "price_shop": 2 }), file), (vec![priced("A", "20")], vec![]));
+    let notice = "2: only the prices of shop 1 are used: choose with the option price_shop".to_owned();
+    assert_eq!(read(json!({}), file), (vec![priced("A", "10")], vec![notice]));
+}
+
+#[test]
+fn what_is_doubtful_is_skipped_and_named() {
+    let file = r#"<goods-catalog>
+        <good><name>No code</name></good>
+        <good marking-of-the-good="A"><price-entry price="1,250"/></good>
+        <good marking-of-the-good="B"><vat>200</vat></good>
+        <good marking-of-the-good="C"><price-entry price="12,50"/><age-limit>adult</age-limit>
+            <bar-code code="14600000000012"><count>6</count></bar-code></good>
+        <min-price-restriction><good marking-of-the-good="D"/></min-price-restriction><min-price-restriction/>
+    </goods-catalog>"#;
+    let (records, oddities) = read(json!({}), file);
+    assert_eq!(records, [priced("C", "12.50")]);
+    let expected = [
+        "2: marking-of-the-good is missing: <good> skipped",
+        "3: invalid price \"1,250\": <good> skipped",
+        "4: invalid vat \"200\": <good> skipped",
+        "5: invalid age-limit \"adult\": ignored",
+        "6: 14600000000012 stands for a pack, not one unit: barcode skipped",
+        "7: <min-price-restriction> is not supported: all are skipped",
+    ];
+    assert_eq!(oddities, expected);
+    for refused in ["<purchases/>", ONE_PRICE.trim_end_matches("</goods-catalog>")] {
+        assert!(office::read(FORMAT, json!({}), refused.as_bytes()).is_err(), "{refused}");
+    }
+}
+
+#[test]
+fn cards_bring_their_holders_but_no_points() {
+    let file = r#"<cards-catalog>
+        <internal-card number="01" status="ACTIVE" amount="15000.00" deleted="false">
+            <client last-name="Іваненко" first-name="Ольга" birth-date="1990-02-28"/></internal-card>
+        <internal-card number="02" status="BLOCKED"/>
+        <internal-card number="03" status="ACTIVE" deleted="true"/>
+        <internal-card number="04" status="ACTIVE" expiration-date="2020-01-01"/>
+    </cards-catalog>"#;
+    let card = |number: &str| CustomerChange { cards: vec![number.into()], blocked: Some(true), ..Default::default() };
+    let (name, birthday) = (Some("Іваненко Ольга".into()), "1990-02-28".parse().ok());
+    let cards =
+        [CustomerChange { name, birthday, blocked: Some(false), ..card("01") }, card("02"), card("03"), card("04")];
+    let (records, oddities) = read(json!({}), file);
+    assert_eq!(records, cards.map(|card| Record::Customer(Box::new(card))));
+    assert_eq!(oddities, ["2: amounts of cards are ignored: they are past purchases, not points"]);
+}

@@ -1,0 +1,308 @@
+//! Drives the rules of receipts and shifts as a till does, and writes a till's documents.
+
+use chrono::{DateTime, FixedOffset, TimeDelta};
+use domain::ids::{OperatorNumber, ReceiptId, StoreId, TillId};
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::receipt::account::{AccountAsked, Burn, BurnPart, Movement, MovementKind, operation_of};
+use domain::receipt::{
+    Asked, AskedFor, Discount, DiscountBy, Input, Line, NewLine, Opening, PriceVat, Proof, Receipt, ReceiptKind, State,
+    Tender, VatRounding,
+};
+use domain::returns::SoldLine;
+use domain::rounding::{CashRounding, Direction};
+use domain::shift::Shift;
+use domain::tender::{TenderKind, Wallet};
+use domain::vat::VatRate;
+use messages::v1::accounts::AccountOperation;
+use messages::v1::document::{
+    CashKind, CashMoved, Document, ReceiptCancelled, ShiftClosed, ShiftOpened, ShiftTotals, TenderTotal, VatTotal,
+};
+use messages::v1::receipt as v1;
+use uuid::Uuid;
+
+use super::{CUSTOMER_CARD, DAY, GIFT_CARD};
+
+pub(super) struct Till {
+    store: StoreId,
+    till: TillId,
+    price_vat: PriceVat,
+    rounding: CashRounding,
+    now: DateTime<FixedOffset>,
+    shift: Shift,
+    /// The open receipt, or the last one.
+    receipt: Option<Receipt>,
+    documents: Vec<Document>,
+}
+
+impl Till {
+    /// With its first shift open.
+    pub(super) fn new(store: &str, number: u32, price_vat: PriceVat, direction: Direction) -> Till {
+        let (store, till) = (StoreId::new(store).expect("a store"), TillId(number));
+        let zone = if price_vat == PriceVat::Added { "-05:00" } else { "+03:00" };
+        let at = format!("{DAY}T09:0{number}:00{zone}").parse().expect("a time");
+        let (operator, float) = (OperatorNumber(format!("10{number}")), Money::from_minor(100_000));
+        let shift = Shift::open(1, at, DAY, operator.clone(), float).expect("a shift");
+        let opened = ShiftOpened { store: store.clone(), till, shift: 1, business_day: DAY, at, operator, float };
+        let rounding = CashRounding { to: Money::from_minor(50), direction };
+        let documents = vec![Document::ShiftOpened(opened)];
+        Till { store, till, price_vat, rounding, now: at, shift, receipt: None, documents }
+    }
+
+    pub(super) fn open(&mut self, kind: ReceiptKind, of: Option<ReceiptId>, lines: Vec<NewLine>) -> &mut Till {
+        let at = self.later();
+        self.receipt = Some(Receipt::new(Opening {
+            uid: ReceiptId(self.id(0)),
+            sequence: self.receipt.as_ref().map_or(1, |last| last.opening().sequence + 1),
+            shift: self.shift.number,
+            kind,
+            operator: self.shift.operator.clone(),
+            at,
+            vat_rounding: if self.till == TillId(2) { VatRounding::Group } else { VatRounding::Line },
+            // Lines that come back from a sale already include their VAT.
+            price_vat: if of.is_some() { PriceVat::Included } else { self.price_vat },
+            of,
+            of_fiscal: None,
+            recalled: None,
+        }));
+        self.input(Input::Add(lines))
+    }
+
+    pub(super) fn sell(&mut self, lines: Vec<NewLine>) -> &mut Till {
+        self.open(ReceiptKind::Sale, None, lines)
+    }
+
+    /// `parts` are line numbers with thousandths of a unit.
+    pub(super) fn take_back(&mut self, sale: &v1::Receipt, parts: &[(usize, i64)]) -> &mut Till {
+        let part = |&(number, thousandths): &(usize, i64)| {
+            let v1::ReceiptLine {
+                line, code, name, quantity, unit, unit_price, off, amount, vat_rate, vat, mark, ..
+            } = sale.lines[number - 1].clone();
+            let (price, returned) = (unit_price, Quantity::ZERO);
+            let sold = SoldLine { line, code, name, quantity, unit, price, off, amount, vat_rate, vat, mark, returned };
+            sold.part(Quantity::from_thousandths(thousandths)).expect("no more than was sold")
+        };
+        self.open(ReceiptKind::Return, Some(sale.uid), parts.iter().map(part).collect())
+    }
+
+    pub(super) fn input(&mut self, input: Input) -> &mut Till {
+        let receipt = self.receipt.as_mut().expect("an open receipt");
+        let events = receipt.decide(&input).unwrap_or_else(|refusal| panic!("{input:?}: {refusal}"));
+        events.iter().for_each(|event| receipt.apply(event));
+        self
+    }
+
+    /// Takes so many minor units off the first lines.
+    pub(super) fn burn_points(&mut self, parts: &[i64]) -> &mut Till {
+        self.input(Input::Customer { number: CUSTOMER_CARD.to_owned() });
+        let taken = self.spend(Wallet::Points, CUSTOMER_CARD, Money::from_minor(parts.iter().sum()));
+        let parts = (1..).zip(parts).map(|(line, minor)| BurnPart { line, amount: Money::from_minor(*minor) });
+        self.input(Input::Burn(Box::new(Burn { taken, parts: parts.collect() })))
+    }
+
+    pub(super) fn tender(&mut self, kind: TenderKind, amount: Money) -> &mut Till {
+        let mut tender = Tender::new(kind, amount);
+        if kind == TenderKind::Gift {
+            tender.account = Some(Box::new(self.spend(Wallet::Gift, GIFT_CARD, amount)));
+        }
+        if kind.is_electronic() {
+            self.input(Input::AskTerminal(Asked { kind, amount, for_what: AskedFor::Payment, mark: String::new() }));
+            let card = if kind == TenderKind::Card { "************4242" } else { "" }.to_owned();
+            let reference = self.now.timestamp().to_string();
+            tender.proof = Some(Proof { reference, authorisation: "A1B2C3".to_owned(), card });
+        }
+        self.input(Input::Tender { tender, rounding: Some(self.rounding) })
+    }
+
+    /// Pays the rest exactly, and closes the receipt.
+    pub(super) fn pay(&mut self, kind: TenderKind) -> v1::Receipt {
+        self.tender(kind, self.receipt().due()).close()
+    }
+
+    /// Pays the rest of a sale with notes of 100, or refunds it, and closes the receipt.
+    pub(super) fn pay_cash(&mut self) -> v1::Receipt {
+        let due = self.receipt().due_in_cash(Some(self.rounding));
+        let notes = Money::from_minor((due.minor() / 10_000 + 1) * 10_000);
+        let is_sale = self.receipt().opening().kind == ReceiptKind::Sale;
+        self.tender(TenderKind::Cash, if is_sale { notes } else { due }).close()
+    }
+
+    pub(super) fn cancel(&mut self) {
+        self.input(Input::Cancel { at: self.now });
+        let receipt = self.document();
+        self.shift.count_cancelled(receipt.total);
+        self.documents.push(Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt })));
+    }
+
+    pub(super) fn move_cash(&mut self, kind: CashKind, minor: i64, reason: &str) {
+        let (at, amount, reason) = (self.later(), Money::from_minor(minor), reason.to_owned());
+        self.shift.decide_cash(amount).expect("enough cash");
+        self.shift.move_cash(amount);
+        let (store, till, shift) = (self.store.clone(), self.till, self.shift.number);
+        let operator = self.shift.operator.clone();
+        self.documents.push(Document::CashMoved(CashMoved { store, till, shift, at, operator, amount, reason, kind }));
+    }
+
+    pub(super) fn close_shift(mut self) -> Vec<Document> {
+        let (at, shift) = (self.later(), self.shift);
+        let tenders = shift.tenders.iter();
+        let tenders = tenders.map(|(&tender, sums)| TenderTotal { tender, sales: sums.sales, returns: sums.returns });
+        let vat = shift.rates.iter().map(|(&rate, taxed)| VatTotal {
+            rate,
+            sales: taxed.turnover.sales,
+            returns: taxed.turnover.returns,
+            sales_vat: taxed.vat.sales,
+            returns_vat: taxed.vat.returns,
+        });
+        let totals = ShiftTotals {
+            shift: shift.number,
+            business_day: DAY,
+            opened_at: shift.opened_at,
+            float: shift.float,
+            cash_in: shift.cash_in,
+            cash_out: shift.cash_out,
+            cash_expected: shift.cash_expected(),
+            sales_count: shift.sales_count,
+            sales: shift.turnover.sales,
+            returns_count: shift.returns_count,
+            returns: shift.turnover.returns,
+            cancelled_count: shift.cancelled_count,
+            cancelled: shift.cancelled,
+            returns_without_receipt: shift.returns_without_receipt,
+            journal: 0,
+            journal_hash: String::new(),
+            tenders: tenders.collect(),
+            vat: vat.collect(),
+        };
+        let over_short = Money::from_minor(-50);
+        self.documents.push(Document::ShiftClosed(Box::new(ShiftClosed {
+            store: self.store,
+            till: self.till,
+            at,
+            operator: shift.operator,
+            counted: totals.cash_expected + over_short,
+            over_short,
+            totals,
+            pieces: Vec::new(),
+            not_counted: false,
+            approver: None,
+        })));
+        self.documents
+    }
+
+    fn receipt(&self) -> &Receipt {
+        self.receipt.as_ref().expect("an open receipt")
+    }
+
+    fn later(&mut self) -> DateTime<FixedOffset> {
+        self.now += TimeDelta::milliseconds(427_125);
+        self.now
+    }
+
+    /// The `nth` id of this moment.
+    fn id(&self, nth: u8) -> Uuid {
+        let name = Uuid::new_v5(&Uuid::nil(), format!("{} {nth}", self.now).as_bytes());
+        let random = name.as_bytes().first_chunk().expect("ten of sixteen bytes");
+        uuid::Builder::from_unix_timestamp_millis(self.now.timestamp_millis().unsigned_abs(), random).into_uuid()
+    }
+
+    fn movement(&self, kind: MovementKind, wallet: Wallet, number: &str, amount: Money) -> Movement {
+        let (operation, number, lots) = (operation_of(self.id(1)), number.to_owned(), Vec::new());
+        let (of, left) = (None, None);
+        Movement { operation, kind, owner: 0, number, wallet, asset: 1, amount, lots, of, online: true, left }
+    }
+
+    fn spend(&mut self, wallet: Wallet, number: &str, amount: Money) -> Movement {
+        let taken = self.movement(MovementKind::Spend, wallet, number, amount);
+        let Movement { operation, asset, number, .. } = taken.clone();
+        self.input(Input::AskAccount(AccountAsked { operation, wallet, asset, number, amount, up_to: false }));
+        taken
+    }
+
+    fn close(&mut self) -> v1::Receipt {
+        let paid = self.receipt().clone();
+        assert_eq!(*paid.state(), State::Paid);
+        self.shift.count_receipt(&paid);
+        let mut receipt = self.document();
+        let (device, number) = (format!("99990789{:08}", self.shift.opened_at.timestamp() % 86_400), receipt.sequence);
+        receipt.fiscal = Some(v1::Fiscal { device, number: number as u32 + 1, sign: self.now.timestamp().to_string() });
+        let loads = paid.live_lines().filter(|line| line.traits.load.is_some());
+        let loads = loads.map(|line| self.movement(MovementKind::Load, Wallet::Gift, GIFT_CARD, line.amount));
+        receipt.accounts = paid.movements().into_iter().chain(loads).map(operation).collect();
+        receipt.points = paid.burn().map(|burn| Box::new(v1::ReceiptPoints { burned: burn.money(), ..<_>::default() }));
+        self.documents.push(Document::ReceiptClosed(Box::new(receipt.clone())));
+        receipt
+    }
+
+    fn document(&self) -> v1::Receipt {
+        let (receipt, opening) = (self.receipt(), self.receipt().opening());
+        let tender = |paid: &Tender| v1::Tender { tender: paid.kind, amount: paid.amount, proof: paid.proof.clone() };
+        let reductions = receipt.reductions().iter();
+        v1::Receipt {
+            uid: opening.uid,
+            store: self.store.clone(),
+            till: self.till,
+            sequence: opening.sequence,
+            shift: opening.shift,
+            business_day: DAY,
+            kind: opening.kind,
+            at: self.now,
+            operator: opening.operator.clone(),
+            lines: receipt.lines().iter().map(line).collect(),
+            discount: receipt.discount(),
+            rounding: receipt.rounding(),
+            total: receipt.total(),
+            vat: receipt.vat().into_iter().map(|(rate, amount)| v1::VatSum { rate, amount }).collect(),
+            tenders: receipt.tenders().iter().map(tender).collect(),
+            change: receipt.change(),
+            fiscal: None,
+            of: opening.of,
+            of_fiscal: None,
+            customer: receipt.customer().map(str::to_owned),
+            discounts: receipt.discounts().iter().map(discount).collect(),
+            reductions: reductions
+                .map(|(&line, &(quantity, amount))| v1::Reduction { line, quantity, amount })
+                .collect(),
+            approvals: Vec::new(),
+            recalled: None,
+            accounts: Vec::new(),
+            points: None,
+        }
+    }
+}
+
+fn line(line: &Line) -> v1::ReceiptLine {
+    v1::ReceiptLine {
+        line: line.number,
+        code: line.code.clone(),
+        name: line.name.clone(),
+        quantity: line.quantity,
+        unit_price: line.price,
+        discount: line.discount(),
+        amount: line.amount,
+        vat_rate: line.vat_rate,
+        vat: line.vat,
+        voided: line.voided,
+        of_line: line.of_line,
+        mark: line.traits.mark.as_ref().map(|mark| mark.identity.clone()),
+        deposit_of: None,
+        group: None,
+        unit: line.traits.unit,
+        points: line.points(),
+        off: line.off().to_vec(),
+        load: line.traits.load.is_some(),
+    }
+}
+
+fn discount(discount: &Discount) -> v1::ManualDiscount {
+    let (percent, amount) = match discount.by {
+        DiscountBy::Percent { hundredths } => (Some(VatRate::Percent { hundredths }.to_string()), None),
+        DiscountBy::Amount(amount) => (None, Some(amount)),
+    };
+    v1::ManualDiscount { line: discount.line, percent, amount, reason: discount.reason.clone() }
+}
+
+fn operation(movement: Movement) -> AccountOperation {
+    let Movement { operation, kind, owner, number, wallet, asset, amount, lots, of, left, .. } = movement;
+    AccountOperation { operation, kind, owner, number, wallet, asset, amount, lots, of, left }
+}
