@@ -1,10 +1,10 @@
 //! Set Retail 10 XML, by files and by SOAP. OpenStore plays the Set Retail server; the partner is its ERP.
 
 mod catalogue;
+mod endpoints;
 mod push;
 mod reports;
 mod selection;
-mod services;
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -24,7 +24,7 @@ use crate::batch::Batch;
 use crate::format::{Format, Incoming, Kind, Options, Sink};
 use crate::partner::Partner;
 
-pub const KIND: Kind = Kind { name: "set-retail", make, routes: services::routes };
+pub const KIND: Kind = Kind { name: "set-retail", make, routes: endpoints::routes };
 
 /// The names of one kind of report.
 #[derive(Clone, Copy, Debug)]

@@ -1,7 +1,7 @@
 //! Set Retail 10 reports, as an ERP reads them from files.
 
+mod calls;
 mod catalogue;
-mod services;
 
 use std::collections::BTreeSet;
 use std::fs;
