@@ -6,6 +6,10 @@
 mod accounts;
 #[path = "hq/cluster.rs"]
 mod cluster;
+#[path = "hq/intake.rs"]
+mod intake;
+#[path = "hq/licensing.rs"]
+mod licensing;
 #[path = "hq/pages.rs"]
 mod pages;
 #[path = "hq/tills.rs"]

@@ -123,7 +123,11 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
         let path = route.path.replace("{code:.+}", "x").replace("{number}", "x").replace("{name}", "sales");
         let path = path.replace("{section}", "cash").replace("{store}", "S1");
         let Some(right) = route.right else {
-            open.push(format!("{method} {path}"));
+            // Partners of the exchange have their own passwords.
+            let answer = office.as_admin(method.clone(), &path).send().await.unwrap();
+            if answer.status() != StatusCode::UNAUTHORIZED || !answer.headers().contains_key("www-authenticate") {
+                open.push(format!("{method} {path}"));
+            }
             continue;
         };
         let nobody = office.ask(method.clone(), &path).send().await.unwrap();
@@ -147,7 +151,8 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
             }
         }
     }
-    assert_eq!(open, ["GET /sign-in", "POST /sign-in", "POST /sign-out", "POST /language"]);
+    assert_eq!(open[..4], ["GET /sign-in", "POST /sign-in", "POST /sign-out", "POST /language"]);
+    assert_eq!(open[4..], ["GET /SET-ERPIntegration/{service}", "GET /SET-ERPIntegration/SET/{service}"], "only WSDL");
     // Routes that have their own guard.
     for path in ["/ops", "/ops/tree", "/metrics"] {
         assert!(!office.get(path).send().await.unwrap().status().is_success(), "{path}");
@@ -445,7 +450,7 @@ fn settings_refuse_an_unknown_key_in_one_sentence() {
             .map_err(|error| error.to_string().replace(&file.display().to_string(), "hq.toml"))
     };
     let unknown = read("data = \"data\"\nlisten_on = \"127.0.0.1:1\"\n").unwrap_err();
-    expect!["settings hq.toml: unknown field `listen_on`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`"].assert_eq(&unknown);
+    expect!["settings hq.toml: unknown field `listen_on`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`, `exchange`"].assert_eq(&unknown);
     let missing = read("name = \"HQ\"\n").unwrap_err();
     expect![[r#"settings hq.toml: missing configuration field "data""#]].assert_eq(&missing);
     let weak = read("data = \"d\"\n[[machines]]\nmachine = \"exchange\"\ntoken = \"short\"\nrole = \"hq_admin\"\n");

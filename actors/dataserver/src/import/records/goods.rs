@@ -93,8 +93,11 @@ pub(super) async fn forget_published(database: &Database) -> Result<(), DbErr> {
 }
 
 fn stored(dataset: &str, body: Vec<u8>) -> anyhow::Result<Staged> {
-    let (item, was_waiting) = (Some(from_body(&body)?), dataset == WAITING);
-    Ok(Staged { item, was_waiting, before: (!was_waiting).then(|| body.into()), ..Staged::default() })
+    if dataset == WAITING {
+        let (item, awaits_vat) = from_body(&body)?;
+        return Ok(Staged { item: Some(item), awaits_vat, was_waiting: true, ..Staged::default() });
+    }
+    Ok(Staged { item: Some(from_body(&body)?), before: Some(body.into()), ..Staged::default() })
 }
 
 /// Bring the codes and ids of a record into the form in which they are stored. False if one cannot be stored.
@@ -174,25 +177,17 @@ impl Goods<'_> {
         let (code, odd) = (change.code.clone(), |reason| self.feed.oddity(line, reason));
         let product = change.variant_of.as_ref().and_then(|code| page.get_mut(code)).and_then(|product| {
             product.named_at = self.position;
-            product.item.clone()
+            product.item.clone().filter(|_| !product.awaits_vat)
         });
         let staged = page.entry(code.clone()).or_default();
         (staged.line, staged.named_at) = (line, self.position);
         if !staged.item.as_ref().is_some_and(change::has_name) {
             change.name = change.name.or(change.default_name.take());
         }
-        if staged.item.is_none() && product.is_none() {
-            if change == (ItemChange { remove_barcodes: change.remove_barcodes.clone(), ..ItemChange::of(&code) }) {
-                return;
-            }
-            if change.vat.or(self.options.default_vat).is_none() {
-                if change.price_excludes_vat && change.price.take().is_some() {
-                    odd(format!("item {code}: the price excludes VAT and the rate is unknown; it waits for a price"));
-                }
-                if change.name.is_some() {
-                    self.assumed_vat.get_or_insert((line, 0)).1 += 1;
-                }
-            }
+        let adds_nothing =
+            || change == ItemChange { remove_barcodes: change.remove_barcodes.clone(), ..ItemChange::of(&code) };
+        if staged.item.is_none() && adds_nothing() {
+            return;
         }
         if let (None, Some(id)) = (&change.group, &change.group_id) {
             change.group = self.groups.get(id).cloned();
@@ -204,6 +199,16 @@ impl Goods<'_> {
             change.vat.get_or_insert(product.vat);
             change.unit.get_or_insert(product.unit);
             change.group = change.group.or_else(|| product.group.clone());
+        }
+        if staged.item.is_none() || staged.awaits_vat {
+            change.vat = change.vat.or(self.options.default_vat);
+            // A guessed rate must not become part of a price.
+            staged.awaits_vat = change.vat.is_none() && (change.price_excludes_vat || change.name.is_none());
+            if staged.awaits_vat && change.price_excludes_vat && change.price.take().is_some() {
+                odd(format!("item {code}: the price excludes VAT and the rate is unknown; set default_vat"));
+            } else if change.vat.is_none() && !staged.awaits_vat {
+                self.assumed_vat.get_or_insert((line, 0)).1 += 1;
+            }
         }
         let item = staged.item.get_or_insert_with(|| change::blank(&code, self.vat, product));
         let had = item.barcodes.clone();
@@ -265,7 +270,7 @@ impl Goods<'_> {
         let (mut edits, mut waiting, mut dropped) = (Vec::new(), Vec::new(), Vec::new());
         for (code, mut staged) in page {
             self.removals.apply(&code, &mut staged);
-            let Staged { before, item, line, was_waiting, .. } = staged;
+            let Staged { before, item, line, was_waiting, awaits_vat, .. } = staged;
             let in_file = u64::from(line > 0);
             for text in item.iter().flat_map(|item| &item.barcodes) {
                 let given = self.new_barcodes.get(&hash(barcode::key(text)));
@@ -289,7 +294,7 @@ impl Goods<'_> {
                         self.feed.oddity(line, format!("item {code} is not in the catalogue; it waits for a name"));
                     }
                     self.counts.waiting += in_file;
-                    waiting.push((code.clone(), to_body(&item)));
+                    waiting.push((code.clone(), to_body(&(item, awaits_vat))));
                     None
                 }
                 None => {

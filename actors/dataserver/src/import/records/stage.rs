@@ -16,6 +16,8 @@ pub(super) struct Staged {
     /// The published row.
     pub(super) before: Option<Bytes>,
     pub(super) was_waiting: bool,
+    /// Only prices or barcodes have come, so its rate is a guess.
+    pub(super) awaits_vat: bool,
     /// `None` if it is unknown or removed.
     pub(super) item: Option<Item>,
     /// The line and position of the last record that names it.

@@ -1,0 +1,168 @@
+//! Items, prices and barcodes from a partner.
+
+use dataserver::browse;
+use dataserver::requests::{Import, Step, Subject};
+use domain::item::Item;
+use domain::vat::VatRate;
+use expect_test::expect;
+use messages::v1::exchange::{ItemChange, Oddity, Record};
+
+use super::{Office, with_office};
+
+fn priced(code: &str, price: &str) -> ItemChange {
+    ItemChange { price: Some(price.parse().unwrap()), ..ItemChange::of(code) }
+}
+
+fn item(code: &str, price: &str, barcodes: &[&str]) -> Record {
+    let barcodes = Some(barcodes.iter().map(ToString::to_string).collect());
+    ItemChange { name: Some(code.to_lowercase()), barcodes, ..priced(code, price) }.into()
+}
+
+fn barcode(code: &str, barcode: &str) -> Record {
+    ItemChange { add_barcodes: vec![barcode.into()], ..ItemChange::of(code) }.into()
+}
+
+impl Office {
+    async fn items(&self) -> Vec<Item> {
+        browse::items(&self.node.database().reader, "", "", None, 10).await.unwrap().items
+    }
+
+    async fn catalogue(&self) -> String {
+        let shown = |item: Item| format!("{} {} {}% [{}]", item.name, item.price, item.vat, item.barcodes.join(" "));
+        self.items().await.into_iter().map(shown).collect::<Vec<_>>().join(", ")
+    }
+}
+
+#[test]
+fn records_change_only_what_they_name_and_can_be_undone() {
+    with_office(async |office| {
+        let first = [barcode("TEA", "31"), item("MILK", "80", &["11"]), item("TEA", "5", &[]), barcode("MILK", "12")];
+        assert_eq!(office.take(&first).await, "items: 2 new");
+        assert_eq!(office.take(&first).await, "items: 2 unchanged");
+        let before = "milk 80.00 22% [11 12], tea 5.00 22% []";
+        assert_eq!(office.catalogue().await, before);
+        let less = ItemChange { remove_barcodes: vec!["11".into()], ..priced("MILK", "90") };
+        let second = [priced("MILK", "1").into(), less.into(), Record::RemoveItem { code: "TEA".into() }];
+        assert_eq!(office.take(&second).await, "items: 1 changed, 1 removed");
+        assert_eq!(office.catalogue().await, "milk 90.00 22% [12]");
+        let past: Vec<_> = office.items().await[0].past_prices.iter().map(|past| past.price.to_string()).collect();
+        assert_eq!(past, ["80.00"], "the price in the middle of the file was never in force");
+        let undo = Import { subject: Subject::Items, id: None, step: Step::Undo };
+        office.node.changes().import.ask(undo).await.unwrap().unwrap().await.unwrap();
+        assert_eq!(office.catalogue().await, before);
+    });
+}
+
+#[test]
+fn a_bad_value_costs_only_itself_and_a_truncated_file_changes_nothing() {
+    with_office(async |office| {
+        let milk = ItemChange { name: Some("milk".into()), vat: Some(VatRate::percent(10)), ..priced("MILK", "80") };
+        office.take(&[milk.into(), barcode("MILK", "11")]).await;
+        office.default_vat = None;
+        let records = [
+            item("TEA", "5", &["4600000000016", "11"]),
+            priced("MILK", "0").into(),
+            priced("MILK", "-1").into(),
+            priced("MILK", "1.299").into(),
+            item("FREE", "0", &[]),
+            item("A\0", "1", &[]),
+            priced("WHAT", "3").into(),
+        ];
+        expect![[r#"
+            line 6: the code is empty or has control characters; skipped
+            line 1: item TEA, barcodes: 4600000000016 has a wrong check digit: 5 is expected; the value was left out
+            line 2: item MILK: the price is zero; 80.00 is kept
+            line 3: item MILK, price: -1.00 is not between 0 and 1000000000.00; the value was left out
+            line 4: item MILK, price: 1.299 has three decimals: round it, or allow them for this item (three_decimals); the value was left out
+            line 5: item FREE: the price is zero; it waits for a price
+            line 1: new items without a VAT rate (2) get VAT 10: see default_vat
+            line 1: item MILK has the barcode 11 too; both keep it
+            line 7: item WHAT is not in the catalogue; it waits for a name
+            items: 1 new, 1 unchanged, 2 waiting for a price or name, 1 skipped"#]].assert_eq(&office.take(&records).await);
+        let cut = office.read(
+            Box::new(|sink| {
+                sink.record(1, priced("MILK", "8").into());
+                Err(Oddity::new(2, "the file ends early"))
+            }),
+            false,
+        );
+        assert_eq!(cut.await, "failed: line 2: the file ends early");
+        assert_eq!(office.catalogue().await, "milk 80.00 10% [11], tea 5.00 10% [11]");
+    });
+}
+
+#[test]
+fn goods_are_not_sold_until_a_later_file_brings_their_price() {
+    with_office(async |office| {
+        office.take(&[Record::Group { id: "7".into(), name: "Clothes".into() }]).await;
+        let product = |code: &str| {
+            let (name, vat, group_id) = (Some(code.to_lowercase()), Some(VatRate::percent(10)), Some("7".into()));
+            Record::from(ItemChange { name, vat, group_id, ..ItemChange::of(code) })
+        };
+        let goods = [product("CAP"), barcode("CAP", "11"), product("HAT"), barcode("HAT", "12")];
+        assert_eq!(office.take(&goods).await, "items: 2 waiting for a price or name");
+        assert_eq!(office.catalogue().await, "");
+        let long_code = format!("HAT#{}", "1".repeat(70));
+        let red =
+            ItemChange { variant_of: Some("HAT".into()), price_excludes_vat: true, ..priced(&long_code, "10.05") };
+        let red = ItemChange { default_name: Some("red hat".into()), ..red };
+        assert_eq!(office.take(&[priced("CAP", "7").into(), red.into()]).await, "items: 2 new");
+        office.take(&[ItemChange { price_withdrawn: true, ..ItemChange::of("CAP") }.into()]).await;
+        assert_eq!(office.catalogue().await, "red hat 11.06 10% []");
+        office.take(&[priced("CAP", "7").into()]).await;
+        office.take(&goods[2..]).await;
+        assert_eq!(office.catalogue().await, "cap 7.00 10% [11], red hat 11.06 10% []");
+        assert!(office.items().await.iter().all(|item| item.group.as_deref() == Some("Clothes")));
+        let gone = [Record::RemoveItem { code: "CAP".into() }, Record::RemoveVariants { prefix: "HAT#".into() }];
+        assert_eq!(office.take(&gone).await, "items: 2 removed");
+        office.take(&[priced("CAP", "8").into()]).await;
+        assert_eq!(office.catalogue().await, "", "a price alone does not bring a removed item back");
+    });
+}
+
+#[test]
+fn a_net_price_is_never_sold_with_a_guessed_rate() {
+    with_office(async |office| {
+        let offer = [ItemChange { name: Some("cap".into()), price_excludes_vat: true, ..priced("CAP", "10") }.into()];
+        for (default_vat, on_sale) in [(None, ""), (None, ""), (Some(VatRate::percent(20)), "cap 12.00 20% []")] {
+            office.default_vat = default_vat;
+            office.take(&offer).await;
+            assert_eq!(office.catalogue().await, on_sale);
+        }
+    });
+}
+
+#[test]
+fn removals_spare_what_later_records_give() {
+    with_office(async |office| {
+        office.take(&[item("A", "1", &["11", "12"]), item("B", "2", &["21"]), item("C", "3", &["31"])]).await;
+        let moved = [Record::RemoveBarcode { barcode: "11".into() }, barcode("B", "11")];
+        assert_eq!(office.take(&moved).await, "items: 2 changed");
+        assert_eq!(office.catalogue().await, "a 1.00 22% [12], b 2.00 22% [21 11], c 3.00 22% [31]");
+        let [items, barcodes] = [Record::ReplaceItems, Record::ReplaceBarcodes];
+        expect![[r#"
+            line 3: item D: the price is zero; it waits for a price
+            line 0: the file removes all items and brings none to sell; they are kept
+            line 0: the file removes all barcodes and brings none to sell; they are kept
+            items: 1 waiting for a price or name"#]]
+        .assert_eq(&office.take(&[items.clone(), barcodes.clone(), item("D", "0", &[])]).await);
+        let all = [priced("C", "4").into(), items, barcodes, ItemChange::of("A").into(), barcode("B", "21")];
+        assert_eq!(office.take(&all).await, "items: 2 changed, 1 removed");
+        assert_eq!(office.catalogue().await, "a 1.00 22% [], b 2.00 22% [21]");
+    });
+}
+
+#[test]
+fn replacing_a_large_catalogue_publishes_only_the_difference() {
+    with_office(async |office| {
+        let all = |first: u32| {
+            let codes = || (first..first + 2_100).map(|number| format!("G{number}"));
+            let records = codes().map(|code| item(&code, "1", &[])).chain(codes().map(|code| barcode(&code, &code)));
+            super::file(&[Record::ReplaceItems].into_iter().chain(records).collect::<Vec<_>>())
+        };
+        assert_eq!(office.read(all(0), false).await, "items: 2100 new");
+        assert_eq!(office.read(all(1), false).await, "items: 1 new, 2099 unchanged, 1 removed");
+        assert_eq!(link::datasets::version(&office.node.database().reader, "items").await.unwrap(), 2_102);
+        assert!(office.catalogue().await.starts_with("g1 1.00 22% [G1], "));
+    });
+}

@@ -1,0 +1,89 @@
+//! Customers, cards and cashiers from a partner.
+
+use dataserver::{browse, pin};
+use domain::ids::OperatorNumber;
+use domain::money::Money;
+use expect_test::expect;
+use hq_node::intake::Writers;
+use messages::v1::exchange::{CashierChange, CustomerChange, ItemChange, Record};
+
+use super::with_office;
+
+fn card(number: &str, change: impl FnOnce(&mut CustomerChange)) -> Record {
+    let mut customer = CustomerChange { cards: vec![number.into()], ..CustomerChange::default() };
+    change(&mut customer);
+    Record::Customer(Box::new(customer))
+}
+
+fn cashier(number: &str, name: &str, pin: &str, card: &str) -> Record {
+    let [name, pin, card] = [name, pin, card].map(|text| (!text.is_empty()).then(|| text.to_owned()));
+    Record::Cashier(Box::new(CashierChange { number: number.into(), name, pin, card, role: None }))
+}
+
+#[test]
+fn customers_and_gift_cards_are_opened_once() {
+    with_office(async |office| {
+        let records = [
+            card("7001", |anna| (anna.name, anna.phone) = (Some("Anna".into()), Some("none".into()))),
+            card("9001", |gift| gift.gift_balance = Some(Money::from_minor(50_000))),
+            card("9002", |gift| gift.gift_balance = Some(Money::from_minor(-1))),
+            card("7002", |boris| boris.points = Some(Money::from_minor(100))),
+        ];
+        expect![[r#"
+            line 1: "none" is not a card or phone number; separate several with semicolons; the value was left out
+            line 3: -0.01 is not between 0 and 9999999999.99; the customer was skipped
+            line 4: points need exactly one published programme; the customer was skipped
+            customers: 2 new, 2 skipped"#]]
+        .assert_eq(&office.take(&records).await);
+        assert!(office.take(&records).await.ends_with("customers: 2 unchanged, 2 skipped"));
+        assert_eq!(office.take(&[card("7001", |anna| anna.blocked = Some(true))]).await, "customers: 1 changed");
+        let found =
+            office.node.accounts().ask(Vec::new(), |root, _| ["7001", "9001"].map(|card| root.whose(card).cloned()));
+        let [anna, gift] = found.await.unwrap().map(Option::unwrap);
+        assert_eq!((anna.name.as_str(), anna.blocked, gift.is_gift_card()), ("Anna", true, true));
+    });
+}
+
+#[test]
+fn cashiers_are_checked_like_those_of_any_import() {
+    with_office(async |office| {
+        let records = [
+            cashier("1", "Anna", "1111", "A-CARD"),
+            cashier("2", "Boris", "2222", "A-CARD"),
+            cashier("3", "Vera", "", ""),
+            cashier("4", "Gleb", "4", ""),
+            cashier("1", "Anna Ivanova", "", ""),
+        ];
+        expect![[r#"
+            line 2: operator "2", card: operator "1" has this card already; skipped
+            line 3: operator "3" is new and needs a PIN; skipped
+            line 4: operator "4", PIN: use digits only, at least 4; skipped
+            cashiers: 1 new, 3 skipped"#]]
+        .assert_eq(&office.take(&records).await);
+        let staff = async || browse::operators(&office.node.database().reader, None, 10).await.unwrap();
+        let [anna] = staff().await.try_into().unwrap();
+        assert!(anna.name == "Anna Ivanova" && pin::verify("1111", &anna.pin_hash));
+        office.take(&[Record::RemoveCashier { number: OperatorNumber("1".into()) }]).await;
+        assert_eq!(staff().await, []);
+    });
+}
+
+#[test]
+fn a_store_says_what_it_cannot_take_in() {
+    with_office(async |office| {
+        let tea = ItemChange { name: Some("Tea".into()), price: "5".parse().ok(), ..ItemChange::of("TEA") };
+        let records = [tea.into(), card("7001", |_| ()), cashier("1", "Anna", "1111", "")];
+        let (folder, importer) = (std::env::temp_dir(), dataserver::tree::start_importer(office.node.database()).await);
+        office.writers = Writers::of_store(&folder, None);
+        expect![[r#"
+            line 2: only the head office takes in customers and cards
+            failed: line 1: a store takes in items only with [catalogue] owner = "store""#]]
+        .assert_eq(&office.take(&records[..2]).await);
+        office.writers = Writers::of_store(&folder, Some(importer));
+        expect![[r#"
+            line 2: only the head office takes in customers and cards
+            line 3: only the head office takes in cashiers
+            items: 1 new; customers: 1 skipped; cashiers: 1 skipped"#]]
+        .assert_eq(&office.take(&records).await);
+    });
+}

@@ -1,0 +1,68 @@
+//! Receipts of other systems' tills.
+
+use backoffice::reports::{self, Arguments};
+use expect_test::expect;
+use messages::v1::exchange::{ForeignReceipt, Record};
+use sea_orm::ConnectionTrait;
+use serde_json::json;
+use uuid::Uuid;
+
+use super::with_office;
+
+/// All have the number 1, as on tills that start again every shift.
+fn receipt(id: u128, workstation: &str, total: &str, change: impl FnOnce(&mut ForeignReceipt)) -> Record {
+    let receipt = json!({
+        "uid": Uuid::from_u128(id), "store": "S1", "till": 1, "sequence": 1, "shift": 0, "kind": "sale",
+        "business_day": "2019-03-01", "at": "2019-03-01T10:00:00+03:00", "operator": "7",
+        "lines": [{
+            "line": 1, "code": "TEA", "name": "Tea", "quantity": "1", "unit_price": total, "discount": "0",
+            "amount": total, "vat_rate": "none", "vat": "0", "voided": false
+        }],
+        "discount": "0", "rounding": "0", "total": total, "vat": [], "change": "0",
+        "tenders": [{ "tender": "cash", "amount": total }]
+    });
+    let receipt = serde_json::from_value(receipt).unwrap();
+    let mut foreign = ForeignReceipt { workstation: workstation.into(), cancelled: false, receipt };
+    change(&mut foreign);
+    Record::Receipt(Box::new(foreign))
+}
+
+#[test]
+fn foreign_receipts_are_booked_once_and_apart_from_our_tills() {
+    with_office(async |office| {
+        let own = "INSERT INTO till_state (store, till, last_sequence, last_receipt_ms, last_total, shift, shift_open) \
+                   VALUES ('S1', 1, 0, 0, 0, 1, TRUE)";
+        let database = office.node.database();
+        database.writer.execute_unprepared(own).await.unwrap();
+        let records = [
+            receipt(1, "1", "10", |_| ()),
+            receipt(2, "Kiosk", "20", |_| ()),
+            receipt(3, "1", "40", |foreign| foreign.cancelled = true),
+            receipt(1, "1", "10", |_| ()),
+            receipt(1, "1", "11", |_| ()),
+            receipt(4, "1", "80", |foreign| foreign.receipt.tenders.clear()),
+            receipt(5, "1", "80", |foreign| foreign.receipt.lines[0].name.push('\0')),
+            receipt(Uuid::now_v7().as_u128(), "1", "80", |_| ()),
+        ];
+        expect![[r#"
+            line 5: the receipt was skipped: it is already booked with a total of 10.00
+            line 6: the receipt was skipped: its tenders less the change make 0.00, its total says 80.00
+            line 7: the receipt was skipped: a text has a null character, or a code has more than 512 bytes
+            line 8: the receipt was skipped: till 1 of S1 is ours, and sends its receipts itself
+            receipts: 3 new, 1 unchanged, 4 skipped"#]]
+        .assert_eq(&office.take(&records).await);
+        assert_eq!(
+            office.take(&[records[0].clone(), receipt(6, "01", "5", |_| ())]).await,
+            "receipts: 1 new, 1 unchanged"
+        );
+        let arguments = Arguments { by: Some("till".into()), ..Arguments::default() };
+        let table = reports::find("sales").unwrap().run(&database.reader, &arguments).await.unwrap();
+        let rows = table.rows.iter().map(|row| row.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "));
+        expect![[r#"
+            S1/1000001 2 15.00 0.00 15.00 0.00
+            S1/2742579 1 20.00 0.00 20.00 0.00"#]]
+        .assert_eq(&rows.collect::<Vec<_>>().join("\n"));
+        let tills = backoffice::tills::states(&database.reader).await.unwrap();
+        assert_eq!(tills.iter().map(|till| till.last_sequence).collect::<Vec<_>>(), [0, 3, 1]);
+    });
+}
