@@ -28,6 +28,7 @@ use link::transport::websocket::WebSocketDial;
 use link::uplink::SetLine;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use migrations::database::Location;
+use program::settings::Sections;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::reference::{ActorRef, SendError};
@@ -40,8 +41,8 @@ use desk::Desk;
 use crate::node_thread::NodeThread;
 use crate::nodes::{ServerNode, ServerParts, TillNode, TillParts, server_file, till_folder};
 
-/// The name of the head office in this process's network.
-const HQ: &str = "hq";
+/// The name of the head office in this process's network and in [`ChainOptions`].
+pub const HQ: &str = "hq";
 /// Lines within one process are redialled almost at once.
 const RECONNECT: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(500));
 /// A new till learns within this time what its store knows about it, if the store is running.
@@ -71,6 +72,8 @@ pub struct ChainOptions {
     pub scales: BTreeMap<StoreId, Vec<ScaleSettings>>,
     /// Addresses of PostgreSQL databases, by store code or "hq"; the others are files.
     pub databases: BTreeMap<String, String>,
+    /// Settings of features, by store code or "hq".
+    pub sections: BTreeMap<String, Sections>,
 }
 
 impl ChainOptions {
@@ -87,6 +90,7 @@ impl ChainOptions {
             devices_remember: false,
             scales: BTreeMap::new(),
             databases: BTreeMap::new(),
+            sections: BTreeMap::new(),
         }
     }
 }
@@ -213,7 +217,8 @@ impl Chain {
             scales: scales.get(store).cloned().unwrap_or_default(),
             // Any till that shows the chain's token may link.
             tills: Vec::new(),
-            sections: Default::default(),
+            licensing: false,
+            sections: self.options.sections.get(store.as_str()).cloned().unwrap_or_default(),
         };
         let thread =
             NodeThread::start(&format!("store {store}"), move |_| ServerNode::start(parts, crate::features::all()))
@@ -245,6 +250,7 @@ impl Chain {
             reconnect: RECONNECT,
             kept: None,
             screen: None,
+            computer: None,
         };
         parts.settings.unknown_operators = self.options.unknown_operators;
         let thread = NodeThread::start(&format!("till {store}/{till}"), move |kill| {

@@ -16,10 +16,13 @@ use crate::{demo, replay, run, settings};
 
 #[derive(Debug, Subcommand)]
 pub enum MachineCommand {
-    /// Run this machine as its settings say: server, till, or both.
+    /// Run this machine as its settings say: till, store server, head office, or all in one process.
     Run {
         #[arg(long, default_value = "deploy/store.toml")]
         config: PathBuf,
+        /// Show the till's screen in this terminal. The whole process stops when the cashier leaves.
+        #[arg(long)]
+        screen: bool,
     },
     /// Open a cashier's terminal: with the machine's settings or, without them, as another till of the running demo.
     Till {
@@ -32,8 +35,11 @@ pub enum MachineCommand {
         #[arg(long)]
         data: Option<PathBuf>,
     },
-    /// A head office, two stores and four tills with simulated shoppers, in this process.
+    /// A head office, stores and tills with simulated shoppers, in this process.
     Demo {
+        /// Which deployment scheme to show (deploy/schemes).
+        #[arg(long, value_enum, default_value_t)]
+        scheme: demo::Scheme,
         /// Stop after this time ("60s", "5m") with a summary; without it, run until Ctrl+C.
         #[arg(long = "for", value_parser = duration)]
         runs_for: Option<Duration>,
@@ -59,12 +65,14 @@ pub enum MachineCommand {
 impl Run for MachineCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         match self {
-            MachineCommand::Run { config } => run::machine(settings::read(&config)?).await,
+            MachineCommand::Run { config, screen } => run::machine(settings::read(&config)?, screen).await,
             MachineCommand::Till { config, language, data } => {
                 let settings = config.as_deref().map(settings::read).transpose()?;
                 run::till(settings, language, data).await
             }
-            MachineCommand::Demo { runs_for, data, listen } => return demo::run(runs_for, data, &listen).await,
+            MachineCommand::Demo { scheme, runs_for, data, listen } => {
+                return demo::run(scheme, runs_for, data, &listen).await;
+            }
             MachineCommand::Enrol(command) => enrol::run(command).await,
             MachineCommand::Node(command) => nodes::run(command).await,
             MachineCommand::Backup(command) => backup::back_up(command).await,

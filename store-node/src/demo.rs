@@ -1,4 +1,4 @@
-//! `store-node demo`: a head office, two stores and four tills with simulated shoppers, in one process on real files.
+//! `store-node demo`: a deployment scheme with simulated shoppers at its tills, in one process on real files.
 
 mod accounts;
 mod customers;
@@ -6,9 +6,10 @@ mod goods;
 mod scales;
 pub mod shopper;
 mod summary;
+mod third_party;
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -25,10 +26,11 @@ use till::UnknownOperators;
 use till::records::{self, EndedReceipt};
 use web::ops::OpsToken;
 
-use crate::chain::{Chain, ChainOptions};
+use crate::chain::{Chain, ChainOptions, HQ};
 use crate::nodes;
 use crate::settings::Settings;
 use shopper::Pace;
+use third_party::ThirdParty;
 
 const STORES: [&str; 2] = ["S0001", "S0002"];
 const TILLS: [u32; 2] = [1, 2];
@@ -46,6 +48,45 @@ const PACE: Pace = Pace(6);
 const SETTLE_DEADLINE: Duration = Duration::from_secs(60);
 const LOG_FILTER: &str = "warn";
 const LOOK_EVERY: Duration = Duration::from_millis(200);
+
+/// The ways to deploy, named like the folders of `deploy/schemes`.
+#[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
+pub enum Scheme {
+    /// One shop with the built-in back-office.
+    General,
+    /// One shop with a third-party back-office.
+    GeneralThirdParty,
+    /// A chain with the built-in back-office.
+    #[default]
+    Distributed,
+    /// A chain with a third-party back-office.
+    DistributedThirdParty,
+}
+
+impl Scheme {
+    /// Its stores, and its nodes in words.
+    fn size(self) -> (&'static [&'static str], &'static str) {
+        match self {
+            Scheme::General | Scheme::GeneralThirdParty => (&STORES[..1], "a single shop with two tills"),
+            Scheme::Distributed | Scheme::DistributedThirdParty => {
+                (&STORES, "a head office, two stores and four tills")
+            }
+        }
+    }
+
+    fn has_third_party(self) -> bool {
+        matches!(self, Scheme::GeneralThirdParty | Scheme::DistributedThirdParty)
+    }
+
+    fn folder(self) -> &'static str {
+        match self {
+            Scheme::General => "openstore-demo-general",
+            Scheme::GeneralThirdParty => "openstore-demo-general-third-party",
+            Scheme::Distributed => "openstore-demo",
+            Scheme::DistributedThirdParty => "openstore-demo-distributed-third-party",
+        }
+    }
+}
 
 /// What a till in another process needs to join the running demo; written while it runs.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -97,16 +138,19 @@ impl Invitation {
 }
 
 /// Run the command.
-pub async fn run(runs_for: Option<Duration>, data: Option<PathBuf>, listen: &str) -> anyhow::Result<ExitCode> {
+pub async fn run(
+    scheme: Scheme,
+    runs_for: Option<Duration>,
+    data: Option<PathBuf>,
+    listen: &str,
+) -> anyhow::Result<ExitCode> {
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
     // Kept between demos, so that a till that went on selling finds its store again.
-    let data = data.unwrap_or_else(|| std::env::temp_dir().join("openstore-demo"));
+    let data = data.unwrap_or_else(|| std::env::temp_dir().join(scheme.folder()));
     let ops_token = OpsToken::random();
     let _claim = Claim::take(&data.join("demo"))?;
-    println!(
-        "OpenStore is starting: a head office, two stores and four tills, with their databases in {}",
-        data.display()
-    );
+    let (stores, size) = scheme.size();
+    println!("OpenStore is starting: {size}, with databases in {}", data.display());
     let mut options = ChainOptions::new(data.clone(), Clock::system());
     options.hq_listen = listen.to_owned();
     options.ops_token = Some(ops_token.reveal().to_owned());
@@ -114,13 +158,22 @@ pub async fn run(runs_for: Option<Duration>, data: Option<PathBuf>, listen: &str
     options.unknown_operators = UnknownOperators::Refuse;
     options.devices_remember = true;
     options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
+    let third_party = scheme.has_third_party().then(|| ThirdParty::open(&data)).transpose()?;
+    if let Some(third_party) = &third_party {
+        options.sections.insert(HQ.to_owned(), third_party.exchange_settings()?);
+    }
     let token = options.token.clone();
     let mut chain = Chain::start(options).await?;
+    match &third_party {
+        Some(third_party) => third_party.send_goods(&goods::items(), SETTLE_DEADLINE).await?,
+        None => chain.put_items(goods::items()).await.map_err(anyhow::Error::msg)?,
+    }
+    let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
     fill(&chain).await.map_err(|text| anyhow::anyhow!(text))?;
 
     let mut shoppers = Vec::new();
     let mut seed = 1;
-    for store in STORES {
+    for &store in stores {
         let store = StoreId::new(store)?;
         for till in TILLS.map(TillId) {
             chain.ensure_till(&store, till).await?;
@@ -146,7 +199,7 @@ pub async fn run(runs_for: Option<Duration>, data: Option<PathBuf>, listen: &str
         data: data.clone(),
     };
     invite(&invitation)?;
-    welcome(&chain, &invitation, &data, runs_for)?;
+    welcome(&chain, &invitation, size, third_party.as_ref(), runs_for)?;
     let sold = actix::spawn(tell_first_receipt(chain.till(&invitation.store, TillId(TILLS[0]))?.database.clone()));
 
     let stop = async {
@@ -160,6 +213,7 @@ pub async fn run(runs_for: Option<Duration>, data: Option<PathBuf>, listen: &str
         asked = runtime::shutdown::asked_to_stop() => { asked?; }
     }
     sold.abort();
+    taking.inspect(|taking| taking.abort());
     for shopper in shoppers {
         shopper.abort();
     }
@@ -167,7 +221,7 @@ pub async fn run(runs_for: Option<Duration>, data: Option<PathBuf>, listen: &str
     if Invitation::find().is_ok_and(|found| found.ops_token == invitation.ops_token) {
         std::fs::remove_file(Invitation::file()).ok();
     }
-    let (text, same) = summary::of(&chain, SETTLE_DEADLINE).await?;
+    let (text, same) = summary::of(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
     print!("{text}");
     chain.stop().await;
     Ok(if same { ExitCode::SUCCESS } else { ExitCode::FAILURE })
@@ -187,7 +241,6 @@ async fn tell_first_receipt(till: Database) {
 }
 
 async fn fill(chain: &Chain) -> Result<(), String> {
-    chain.put_items(goods::items()).await?;
     chain.put_items(goods::particular_items()).await?;
     for rule in goods::barcode_rules() {
         chain.put_barcode_rule(rule).await?;
@@ -209,19 +262,33 @@ fn invite(invitation: &Invitation) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn welcome(chain: &Chain, invitation: &Invitation, data: &Path, runs_for: Option<Duration>) -> anyhow::Result<()> {
+fn welcome(
+    chain: &Chain,
+    invitation: &Invitation,
+    size: &str,
+    third_party: Option<&ThirdParty>,
+    runs_for: Option<Duration>,
+) -> anyhow::Result<()> {
     let hq = chain.hq()?.addr();
     let door = invitation.server.trim_start_matches("ws://").trim_end_matches("/link");
+    let exchange = third_party.map_or_else(String::new, |third_party| {
+        format!(
+            "
+  Exchange         http://{hq}/exchange    an emulated back-office sent the groceries and takes the sales
+                   {}    its Frontol files",
+            third_party.folder.display()
+        )
+    });
     let until = match runs_for {
         Some(runs_for) => format!("It stops by itself in {} s.", runs_for.as_secs()),
         None => "Ctrl+C stops it.".to_owned(),
     };
     println!(
         "\
-OpenStore is running: a head office, stores {} with two tills each, and shoppers at every till.
+OpenStore is running: {size}, with shoppers at every till.
 
   Head office      http://{hq}/        user {ADMIN}, password {PASSWORD}
-  A store          http://{door}/        its prices, scales and labels; the same user
+  A store          http://{door}/        its prices, scales and labels; the same user{exchange}
   Operations       http://{hq}/ops     of the head office
                    http://{door}/ops     of store {}
   Operator's token {}
@@ -229,11 +296,10 @@ OpenStore is running: a head office, stores {} with two tills each, and shoppers
   Databases        {}
 
 {until}",
-        STORES.join(" and "),
         invitation.store,
         invitation.ops_token,
         customers::card(1),
-        data.display(),
+        invitation.data.display(),
     );
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! A store's machines: the till at the counter, the server in the back room, or both in one process.
+//! A store's machines: the till at the counter, the server in the back room, or a whole shop in one process.
 //!
 //! [`tree`] lists every supervised child of both; [`nodes`] builds them from [`settings`] and returns handles to them.
 //! The terminal UI, the replay of till scripts and the demonstration build on those handles and only send messages.

@@ -12,10 +12,10 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 fn main() -> ExitCode {
     let of_features = store_node::features::all().into_iter().filter_map(|feature| feature.commands);
     let commands: Vec<_> = [Commands::of::<MachineCommand>()].into_iter().chain(of_features).collect();
-    program::commands::main(
-        "store-node",
-        "Tills and the store server of a chain of shops",
-        &commands,
-        std::env::args_os(),
-    )
+    let mut arguments: Vec<_> = std::env::args_os().collect();
+    // The aliases `cargo demo` and `cargo till` already contain the `--` that people type out of habit.
+    if matches!(&arguments[..], [_, alias, dashes, ..] if (alias == "demo" || alias == "till") && dashes == "--") {
+        arguments.remove(2);
+    }
+    program::commands::main("store-node", "Tills and the store server of a chain of shops", &commands, arguments)
 }

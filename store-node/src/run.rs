@@ -9,13 +9,19 @@ use devices::fiscal::{FiscalSettings, Login};
 use devices::port::{PortAddress, connector};
 use devices::sim::shtrih::EmulatorSettings;
 use domain::ids::TillId;
+use hq_node::node::HqNode;
+use licence::fingerprint::Computer;
 use link::admit::StaticTokens;
+use link::transport::Dial;
+use link::transport::memory::MemoryHub;
 use link::transport::websocket::WebSocketDial;
 use link::trust::{self, credentials::Credentials};
+use program::office::DATABASE_FILE;
 use runtime::claim::{Claim, ClaimError};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::logging::{self, LogForm, LogTo};
+use runtime::node::Node;
 use till::{DeviceFactory, FiscalLight, SagaStep, StepHook, TillSettings, UnknownOperators};
 use tokio::sync::watch;
 use web::ops::OpsToken;
@@ -24,127 +30,205 @@ use web::rights::Role;
 use crate::chain;
 use crate::counter;
 use crate::demo::Invitation;
+use crate::node_thread::NodeThread;
 use crate::nodes::{self, STORE_RECONNECT, ServerNode, ServerParts, TILL_RECONNECT, TillNode, TillParts};
-use crate::settings::{MachineRole, Settings, TillNodeSettings};
+use crate::settings::{MachineRole, ServerSettings, Settings, TillNodeSettings};
 use crate::tree::till_peer;
 use crate::tui::{Language, ScreenOptions};
 
 /// What is logged if `RUST_LOG` is not set.
-const LOG_FILTER: &str = "info";
+const LOG_FILTER: &str = "info,sea_orm_migration=warn,actix_server=warn";
+/// The names of the nodes in a [`Local`] network.
+const HQ: &str = "hq";
+const SERVER: &str = "server";
 
-/// Run the nodes of `settings` until SIGTERM or Ctrl+C.
-pub async fn machine(settings: Settings) -> anyhow::Result<()> {
-    logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
-    runtime::files::allow_all();
-    let token = ops_token(&settings)?;
-    let mut running = Vec::new();
+/// The links between the nodes of this process. They need neither a port nor a secret in the settings.
+struct Local {
+    hub: MemoryHub,
+    token: String,
+}
+
+/// How a node reaches the one above: the line, its token, and its key if it was enrolled.
+type WayUp = (Arc<dyn Dial>, String, Option<Arc<Credentials>>);
+
+impl Local {
+    fn new() -> Local {
+        Local { hub: MemoryHub::new(), token: OpsToken::random().reveal().to_owned() }
+    }
+
+    fn way_to(&self, node: &str) -> WayUp {
+        (Arc::new(self.hub.way_to(node)), self.token.clone(), None)
+    }
+}
+
+/// `folder` is that of the node that dials.
+fn way_over_network(settings: &Settings, url: &str, token: &str, folder: &Path) -> anyhow::Result<WayUp> {
+    let credentials = Credentials::open(&folder.join(trust::FOLDER))?.map(Arc::new);
+    let dial = WebSocketDial::new(url).credentials(credentials.clone()).allow_plain(settings.link.allow_plain);
+    Ok((Arc::new(dial), token.to_owned(), credentials))
+}
+
+/// Run the nodes of `settings` until SIGTERM, Ctrl+C or, `with_screen`, until the cashier leaves. Each has its own
+/// thread, so that a long report does not hold up the till.
+pub async fn machine(settings: Settings, with_screen: bool) -> anyhow::Result<()> {
     let _claims = claims(&settings)?;
-    if let (true, Some(own)) = (settings.roles.contains(&MachineRole::Server), &settings.server) {
-        let tills = own.tills.iter().map(|(number, token)| {
-            let number = number.parse().map(TillId).with_context(|| format!("\"{number}\" is not a till's number"))?;
-            anyhow::Ok((till_peer(&settings.store, number), token.clone()))
-        });
-        let tills = tills.collect::<Result<Vec<_>, _>>()?;
-        let credentials = credentials(&nodes::store_folder(&settings.data, &settings.store))?;
-        let dial = WebSocketDial::new(&own.hq).credentials(credentials.clone()).allow_plain(settings.link.allow_plain);
-        let parts = ServerParts {
-            store: settings.store.clone(),
-            data: settings.data.clone(),
-            database: settings.server_location()?,
-            dial: Arc::new(dial),
-            token: own.token.clone(),
-            credentials,
-            admit: settings.link.admitting(StaticTokens::new(tills.clone())),
-            clock: Clock::system(),
-            reconnect: STORE_RECONNECT,
-            kept: settings.kept(),
-            scales: own
-                .scales
-                .iter()
-                .map(|scale| scale.scale().map_err(anyhow::Error::msg))
-                .collect::<Result<_, _>>()?,
-            tills: tills.into_iter().map(|(peer, _)| peer.name).collect(),
-            sections: settings.sections.clone(),
-        };
-        let node = ServerNode::start(parts, crate::features::all()).await?;
+    let log = match settings.own_till() {
+        // The screen uses the terminal, so the log goes next to the database.
+        Some(own) if with_screen => {
+            LogTo::File(nodes::till_folder(&settings.data, &settings.store, own.number).join("till.log"))
+        }
+        None if with_screen => anyhow::bail!("--screen needs the role \"till\" in the settings"),
+        _ => LogTo::Stderr,
+    };
+    logging::start(LOG_FILTER, LogForm::Text, &log)?;
+    runtime::files::allow_all();
+    let (token, local) = (ops_token(&settings)?, Local::new());
+    let (mut hq, mut server, mut till) = (None, None, None);
+    if let Some(own) = settings.head_office.clone() {
+        let node = hq.insert(NodeThread::start(HQ, move |_| HqNode::start(own)).await?).handle();
+        if settings.own_server().is_some_and(|own| own.hq.is_none()) {
+            node.admit_store(&settings.store, &local.token).await?;
+            local.hub.up(HQ, node.acceptor());
+        }
+        eprintln!("the head office serves its pages at {}/", node.pages_url());
+        show_first_password(node.first_password(), with_screen)?;
+    }
+    if let Some(own) = settings.own_server() {
+        let node = server.insert(start_server(&settings, own, &local).await?).handle();
+        local.hub.up(SERVER, node.accept.clone());
         let encrypted = settings.link.is_encrypted();
-        let made_up = sign_in::first(&node.database, Role::StoreAdmin, own.admin_password.as_deref()).await?;
         let https = own.https || encrypted;
-        let address = nodes::serve_store(&settings.listen, &settings.link, &node, token.clone(), https).await?;
-        let (http, ws) = if encrypted { ("https", "wss") } else { ("http", "ws") };
-        eprintln!(
-            "store {} serves its pages at {http}://{address}/, tills at {ws}://{address}/link and its operations at {http}://{address}/ops",
-            settings.store
-        );
-        if let Some(password) = made_up {
-            eprintln!("sign in as {FIRST_NAME} with the password {password}; it is shown only now");
+        let generated = sign_in::first(&node.database, Role::StoreAdmin, own.admin_password.as_deref()).await?;
+        let served = nodes::serve_store(&settings.listen, &settings.link, node, token.clone(), https).await;
+        if let Ok(address) = &served {
+            let (http, ws) = if encrypted { ("https", "wss") } else { ("http", "ws") };
+            eprintln!(
+                "store {} serves its pages at {http}://{address}/, tills at {ws}://{address}/link and its operations at {http}://{address}/ops",
+                settings.store
+            );
         }
-        running.push(node.node);
+        // Also if the port is taken: the next start no longer knows the password.
+        show_first_password(generated.as_deref(), with_screen)?;
+        served?;
     }
-    if let (true, Some(own)) = (settings.roles.contains(&MachineRole::Till), &settings.till) {
-        let node = start_till(&settings, own, None).await?;
+    let (quit, mut quits) = watch::channel(false);
+    if let Some(own) = settings.own_till() {
+        let screen =
+            with_screen.then(|| (ScreenOptions { language: own.language, ..ScreenOptions::default() }, quit.clone()));
+        let node = till.insert(start_till(&settings, own, &local, screen).await?);
         // A till without a server serves its own pages; otherwise the server's pages cover the machine.
-        if running.is_empty() {
-            let address = nodes::serve_till(&settings.listen, &node, token).await?;
-            eprintln!("till {}/{} serves its operations at http://{address}/ops", settings.store, own.number);
+        if server.is_none() && !settings.listen.is_empty() {
+            let served = nodes::serve_till(&settings.listen, node, token).await;
+            if !with_screen {
+                eprintln!("till {}/{} serves its operations at http://{}/ops", settings.store, own.number, served?);
+            } else if let Err(error) = served {
+                tracing::warn!(error = format!("{error:#}"), "the operations endpoints are not served");
+            }
         }
-        running.push(node.node);
     }
-    let why = runtime::shutdown::asked_to_stop().await?;
+    let why = tokio::select! {
+        _ = quits.wait_for(|left| *left) => "the cashier left",
+        signal = runtime::shutdown::asked_to_stop() => signal?,
+    };
     tracing::info!(why, "stopping");
-    for node in running.iter().rev() {
-        let cut = node.shutdown().await;
-        if !cut.is_empty() {
-            tracing::warn!(node = node.name(), cut = cut.join(" "), "some actors had to be cut off");
-        }
+    if let Some(till) = till {
+        stop(&till.node).await;
+    }
+    if let Some(server) = server {
+        stop(&server.handle().node).await;
+        server.kill().await;
+    }
+    if let Some(hq) = hq {
+        hq.handle().clone().shutdown().await;
+        hq.kill().await;
     }
     Ok(())
 }
 
-/// Open a cashier's terminal: with the machine's settings, or as another till of the running demo.
+async fn stop(node: &Node) {
+    let cut = node.shutdown().await;
+    if !cut.is_empty() {
+        tracing::warn!(node = node.name(), cut = cut.join(" "), "some actors had to be cut off");
+    }
+}
+
+fn show_first_password(password: Option<&str>, with_screen: bool) -> std::io::Result<()> {
+    let Some(password) = password else { return Ok(()) };
+    eprintln!("sign in as {FIRST_NAME} with the password {password}; it is shown only now");
+    if with_screen {
+        eprintln!("write it down and press Enter: the till's screen will cover it");
+        std::io::stdin().read_line(&mut String::new())?;
+    }
+    Ok(())
+}
+
+/// Open a cashier's terminal alone: with the machine's settings, or as another till of the running demo.
 pub async fn till(settings: Option<Settings>, language: Option<Language>, data: Option<PathBuf>) -> anyhow::Result<()> {
-    let settings = match settings {
+    let mut settings = match settings {
         Some(settings) => settings,
         None => Invitation::find()?.settings(data)?,
     };
-    let own = settings.till.as_ref().context("the settings have no [till] section")?;
-    let folder = nodes::till_folder(&settings.data, &settings.store, own.number);
-    std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
-    // The screen uses the terminal, so the log goes next to the database.
-    logging::start(LOG_FILTER, LogForm::Text, &LogTo::File(folder.join("till.log")))?;
-    let (quit, mut quits) = watch::channel(false);
-    let options = ScreenOptions { language: language.unwrap_or(own.language), ..ScreenOptions::default() };
-    let _claim = Claim::take(&nodes::till_file(&settings.data, &settings.store, own.number))?;
-    let node = start_till(&settings, own, Some((options, quit))).await?;
-    let token = ops_token(&settings)?;
-    if !settings.listen.is_empty()
-        && let Err(error) = nodes::serve_till(&settings.listen, &node, token).await
-    {
-        tracing::warn!(error = format!("{error:#}"), "the operations endpoints are not served");
-    }
-    tokio::select! {
-        left = quits.wait_for(|left| *left) => { left.ok(); }
-        asked = runtime::shutdown::asked_to_stop() => { asked?; }
-    }
-    node.node.shutdown().await;
-    Ok(())
+    let own = settings.till.as_mut().context("the settings have no [till] section")?;
+    anyhow::ensure!(
+        own.server.is_some(),
+        "[till] has no address `server`: add it, or start the till with its server by `store-node run --screen`"
+    );
+    own.language = language.unwrap_or(own.language);
+    machine(Settings { roles: vec![MachineRole::Till], head_office: None, ..settings }, true).await
 }
 
 /// Claims the databases of the nodes that this process runs, and no others.
 pub(crate) fn claims(settings: &Settings) -> Result<Vec<Claim>, ClaimError> {
-    let mut files = Vec::new();
-    if settings.roles.contains(&MachineRole::Server) {
-        files.push(nodes::server_file(&settings.data, &settings.store));
+    let files = [
+        settings.head_office.as_ref().map(|hq| hq.data.join(DATABASE_FILE)),
+        settings.own_server().map(|_| nodes::server_file(&settings.data, &settings.store)),
+        settings.own_till().map(|own| nodes::till_file(&settings.data, &settings.store, own.number)),
+    ];
+    files.iter().flatten().map(|file| Claim::take(file)).collect()
+}
+
+async fn start_server(
+    settings: &Settings,
+    own: &ServerSettings,
+    local: &Local,
+) -> anyhow::Result<NodeThread<ServerNode>> {
+    let tills = own.tills.iter().map(|(number, token)| {
+        let number = number.parse().map(TillId).with_context(|| format!("\"{number}\" is not a till's number"))?;
+        anyhow::Ok((till_peer(&settings.store, number), token.clone()))
+    });
+    let mut tills = tills.collect::<Result<Vec<_>, _>>()?;
+    if let Some(till) = settings.own_till().filter(|till| till.server.is_none()) {
+        tills.push((till_peer(&settings.store, till.number), local.token.clone()));
     }
-    if let (true, Some(own)) = (settings.roles.contains(&MachineRole::Till), &settings.till) {
-        files.push(nodes::till_file(&settings.data, &settings.store, own.number));
-    }
-    files.iter().map(|file| Claim::take(file)).collect()
+    let (dial, token, credentials) = match &own.hq {
+        Some(url) => {
+            way_over_network(settings, url, &own.token, &nodes::store_folder(&settings.data, &settings.store))?
+        }
+        None => local.way_to(HQ),
+    };
+    let parts = ServerParts {
+        store: settings.store.clone(),
+        data: settings.data.clone(),
+        database: settings.server_location()?,
+        dial,
+        token,
+        credentials,
+        admit: settings.link.admitting(StaticTokens::new(tills.clone())),
+        clock: Clock::system(),
+        reconnect: STORE_RECONNECT,
+        kept: settings.kept(),
+        scales: own.scales.iter().map(|scale| scale.scale().map_err(anyhow::Error::msg)).collect::<Result<_, _>>()?,
+        tills: tills.into_iter().map(|(peer, _)| peer.name).collect(),
+        licensing: true,
+        sections: settings.sections.clone(),
+    };
+    NodeThread::start(SERVER, move |_| ServerNode::start(parts, crate::features::all())).await
 }
 
 async fn start_till(
     settings: &Settings,
     own: &TillNodeSettings,
+    local: &Local,
     screen: Option<(ScreenOptions, watch::Sender<bool>)>,
 ) -> anyhow::Result<TillNode> {
     let mut till = TillSettings::new(settings.store.clone(), own.number);
@@ -159,8 +243,10 @@ async fn start_till(
     let disk = Disk::of(&folder);
     let disk = if ballast_bytes > 0 { disk.with_ballast(folder.join("ballast"), ballast_bytes) } else { disk };
     till.on_step = own.kill_at.as_deref().map(kill_at).transpose()?;
-    let credentials = credentials(&folder)?;
-    let dial = WebSocketDial::new(&own.server).credentials(credentials.clone()).allow_plain(settings.link.allow_plain);
+    let (dial, token, credentials) = match &own.server {
+        Some(url) => way_over_network(settings, url, &own.token, &folder)?,
+        None => local.way_to(SERVER),
+    };
     TillNode::start(TillParts {
         settings: till,
         data: settings.data.clone(),
@@ -170,19 +256,15 @@ async fn start_till(
         counter: counter::counter(own),
         display: counter::display(own),
         scanner: own.scanner.clone().map(connector),
-        dial: Arc::new(dial),
-        token: own.token.clone(),
+        dial,
+        token,
         credentials,
         reconnect: TILL_RECONNECT,
         kept: settings.kept(),
         screen,
+        computer: Some(Computer::this()),
     })
     .await
-}
-
-/// The key and the certificate of a node that was enrolled, in its data folder.
-fn credentials(folder: &Path) -> anyhow::Result<Option<Arc<Credentials>>> {
-    Ok(Credentials::open(&folder.join(trust::FOLDER))?.map(Arc::new))
 }
 
 fn fiscal_device(settings: &Settings, own: &TillNodeSettings) -> anyhow::Result<DeviceFactory> {

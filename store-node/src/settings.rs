@@ -9,6 +9,7 @@ use devices::port::PortAddress;
 use devices::printer::PrinterKind;
 use devices::scale::ScaleKind;
 use domain::ids::{StoreId, TillId};
+use hq_node::settings::Settings as HqSettings;
 use link::settings::LinkSettings;
 use migrations::database::{Location, NotPostgres};
 use program::settings::{self, Sections, SettingsError, from_text};
@@ -22,8 +23,14 @@ use crate::tui::Language;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// The roles of this machine: "server", "till", or both.
+    /// The roles of this machine: any of "hq", "server" and "till".
     pub roles: Vec<MachineRole>,
+    /// The settings file for the role "hq", relative to this file. The commands of `hq-node` read the same one.
+    #[serde(default = "default_hq_config")]
+    pub hq_config: PathBuf,
+    /// What that file says, if this machine has the role.
+    #[serde(skip)]
+    pub head_office: Option<HqSettings>,
     /// The code of the store.
     pub store: StoreId,
     /// Folder of the databases.
@@ -55,6 +62,38 @@ impl Settings {
         (self.keep_years > 0).then(|| Months::new(12 * u32::from(self.keep_years)))
     }
 
+    /// The section of the store server, if this machine has that role.
+    pub fn own_server(&self) -> Option<&ServerSettings> {
+        self.server.as_ref().filter(|_| self.roles.contains(&MachineRole::Server))
+    }
+
+    /// The section of the till, if this machine has that role.
+    pub fn own_till(&self) -> Option<&TillNodeSettings> {
+        self.till.as_ref().filter(|_| self.roles.contains(&MachineRole::Till))
+    }
+
+    /// Checks that every node can reach the one above it, and that one backup covers them all.
+    fn check_nodes(&self) -> Result<(), &'static str> {
+        let hq = self.head_office.as_ref();
+        if self.own_server().is_some_and(|own| own.hq.is_none()) && !hq.is_some_and(|hq| hq.link.tokens) {
+            return Err(
+                "[server] needs the address `hq`, unless this machine has the role \"hq\" and it allows tokens",
+            );
+        }
+        let admits_till = self.own_server().is_some() && self.link.tokens;
+        if self.own_till().is_some_and(|own| own.server.is_none()) && !admits_till {
+            return Err(
+                "[till] needs the address `server`, unless this machine has the role \"server\" and allows tokens",
+            );
+        }
+        if hq.is_some_and(|hq| !is_inside(&hq.data, &self.data)) {
+            return Err(
+                "the head office's `data` must be a folder inside this file's `data`, so that backups include it",
+            );
+        }
+        Ok(())
+    }
+
     /// Where the database of the store's server is.
     pub fn server_location(&self) -> Result<Location, NotPostgres> {
         let address = self.server.as_ref().and_then(|server| server.database.as_deref());
@@ -65,6 +104,8 @@ impl Settings {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MachineRole {
+    /// The head office of a single shop.
+    Hq,
     Server,
     Till,
 }
@@ -72,8 +113,8 @@ pub enum MachineRole {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ServerSettings {
-    /// Link address of the head office.
-    pub hq: String,
+    /// Link address of the head office; `None` if it runs in this process.
+    pub hq: Option<String>,
     /// This store's token at a head office on the same machine. A store that was enrolled needs none.
     #[serde(default)]
     pub token: String,
@@ -96,8 +137,8 @@ pub struct ServerSettings {
 #[serde(deny_unknown_fields)]
 pub struct TillNodeSettings {
     pub number: TillId,
-    /// Link address of the store server.
-    pub server: String,
+    /// Link address of the store server; `None` if it runs in this process.
+    pub server: Option<String>,
     /// This till's token at a store server on the same machine. A till that was enrolled needs none.
     #[serde(default)]
     pub token: String,
@@ -164,6 +205,15 @@ fn default_ballast_mib() -> u64 {
     runtime::disk::BALLAST_BYTES / (1024 * 1024)
 }
 
+fn is_inside(inner: &Path, outer: &Path) -> bool {
+    let (Ok(inner), Ok(outer)) = (std::path::absolute(inner), std::path::absolute(outer)) else { return false };
+    inner != outer && inner.strip_prefix(outer).is_ok_and(|rest| rest.iter().all(|part| part != ".."))
+}
+
+fn default_hq_config() -> PathBuf {
+    PathBuf::from("hq.toml")
+}
+
 fn default_listen() -> String {
     "127.0.0.1:7800".to_owned()
 }
@@ -173,7 +223,11 @@ pub fn read(file: &Path) -> Result<Settings, SettingsError> {
     let wrong = |reason: String| SettingsError::new(file, reason);
     let sections: Vec<_> = crate::features::all().iter().filter_map(|feature| feature.section).collect();
     let (own, sections) = settings::read(file, "OPENSTORE_STORE", &sections)?;
-    let settings = Settings { sections, ..own };
+    let mut settings = Settings { sections, ..own };
+    if settings.roles.contains(&MachineRole::Hq) {
+        let beside = file.with_file_name(&settings.hq_config);
+        settings.head_office = Some(HqSettings::read(&beside, &hq_node::features::all())?);
+    }
     if settings.roles.is_empty() {
         return Err(wrong("\"roles\" is empty: this machine would do nothing".to_owned()));
     }
@@ -184,6 +238,7 @@ pub fn read(file: &Path) -> Result<Settings, SettingsError> {
     if settings.roles.contains(&MachineRole::Till) && settings.till.is_none() {
         return missing("till");
     }
+    settings.check_nodes().map_err(|reason| SettingsError::new(file, reason))?;
     settings.server_location().map_err(|source| SettingsError::new(file, source))?;
     let mut names = BTreeSet::new();
     for scale in settings.server.iter().flat_map(|server| &server.scales) {

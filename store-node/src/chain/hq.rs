@@ -23,6 +23,7 @@ impl Chain {
         let mut settings = Settings::in_process(&self.options.data);
         settings.name = NAME.to_owned();
         settings.database = self.options.databases.get(HQ).cloned();
+        settings.sections = self.options.sections.get(HQ).cloned().unwrap_or_default();
         settings.listen = self.options.hq_listen.clone();
         settings.ops_token = self.options.ops_token.clone();
         settings.admin_password = self.options.admin_password.clone();

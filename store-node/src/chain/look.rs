@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use anyhow::Context;
 use backoffice::reports::{self, Arguments};
+use dataserver::owner::Owner;
 use domain::ids::{StoreId, TillId};
 use link::uplink::{Status, UplinkStatus};
-use messages::v1::catalogue::DATASETS;
+use messages::v1::catalogue::{DATASETS, ITEMS};
 use messages::v1::receipt::Receipt;
 use messages::v1::view::TillView;
 use serde_json::Value;
@@ -63,7 +64,7 @@ impl Chain {
                     return Ok(false);
                 }
             }
-            if place.line_up && !agrees(&self.store_status(store).await?, &self.hq_versions().await?) {
+            if place.line_up && !agrees(&self.store_status(store).await?, &self.store_versions(store).await?) {
                 return Ok(false);
             }
             if !self.accounts_agree(store, place.line_up).await? {
@@ -74,7 +75,7 @@ impl Chain {
     }
 
     async fn till_agrees(&self, store: &StoreId, till: TillId, store_up: bool) -> anyhow::Result<bool> {
-        let versions = if store_up { self.hq_versions().await? } else { BTreeMap::new() };
+        let versions = if store_up { self.till_versions(store).await? } else { BTreeMap::new() };
         Ok(agrees(&self.till_status(store, till).await?, &versions))
     }
 
@@ -84,7 +85,7 @@ impl Chain {
             return Ok(());
         }
         let has_it = async {
-            let wanted = self.hq_versions().await?;
+            let wanted = self.till_versions(store).await?;
             loop {
                 let has = self.till_status(store, till).await?.datasets;
                 if wanted.iter().all(|(dataset, version)| has.get(dataset).is_some_and(|has| has >= version)) {
@@ -104,11 +105,24 @@ impl Chain {
         Ok(self.store(store)?.link.ask(Status).await?)
     }
 
-    /// Versions of the head office's datasets; empty if it does not run in this process.
-    async fn hq_versions(&self) -> anyhow::Result<BTreeMap<&'static str, u64>> {
+    fn owns_items(&self, store: &StoreId) -> bool {
+        self.options.sections.get(store.as_str()).is_some_and(|sections| Owner::of(sections) == Owner::Store)
+    }
+
+    /// The dataset versions that the tills of a store should have.
+    async fn till_versions(&self, store: &StoreId) -> anyhow::Result<BTreeMap<&'static str, u64>> {
+        let mut versions = self.store_versions(store).await?;
+        if self.owns_items(store) {
+            versions.insert(ITEMS, link::datasets::version(&self.store(store)?.database.reader, ITEMS).await?);
+        }
+        Ok(versions)
+    }
+
+    /// The dataset versions that a store should get from the head office; empty if that runs elsewhere.
+    async fn store_versions(&self, store: &StoreId) -> anyhow::Result<BTreeMap<&'static str, u64>> {
         let mut versions = BTreeMap::new();
         if let Some(database) = self.hq_database() {
-            for dataset in DATASETS {
+            for dataset in DATASETS.into_iter().filter(|dataset| *dataset != ITEMS || !self.owns_items(store)) {
                 versions.insert(dataset, link::datasets::version(&database.reader, dataset).await?);
             }
         }

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use migrations::copies;
+use migrations::database::Location;
 use processing::seen::Seen;
 
 use crate::{nodes, run, settings};
@@ -28,6 +29,11 @@ pub struct Restore {
 pub(super) async fn back_up(Backup { to, config }: Backup) -> anyhow::Result<()> {
     let settings = settings::read(&config)?;
     print!("{}", copies::make(&settings.data, &settings.server_location()?, &to).await?);
+    if let Some(hq) = &settings.head_office
+        && let at @ Location::Postgres(_) = hq.location()?
+    {
+        println!("the head office's database {at} is not included: copy it with pg_dump --format=custom");
+    }
     Ok(())
 }
 
@@ -40,6 +46,12 @@ pub(super) fn restore(Restore { from, config }: Restore) -> anyhow::Result<()> {
     let accounts = nodes::store_folder(&settings.data, &settings.store).join(processing::FILE);
     if accounts.is_file() {
         Seen::beside(&accounts).declare_restored()?;
+    }
+    if let Some(hq) = settings.head_office.filter(|hq| hq.data.is_dir()) {
+        Seen::beside(&hq.data.join(processing::FILE)).declare_restored()?;
+        if let at @ Location::Postgres(_) = hq.location()? {
+            println!("after restoring the head office's database {at} as well, run `hq-node accounts restored`");
+        }
     }
     Ok(())
 }

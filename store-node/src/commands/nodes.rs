@@ -49,6 +49,10 @@ pub(super) async fn run(Node { what, config }: Node) -> anyhow::Result<()> {
     let database = database.with_context(|| format!("cannot open the database {at}"))?;
     match what {
         What::Add { number, .. } => {
+            let configured = settings.server.iter().flat_map(|server| server.tills.keys().cloned());
+            let local = settings.own_till().filter(|till| till.server.is_none()).map(|till| till.number.to_string());
+            let tills: Vec<String> = configured.chain(local).chain(below::expected(&database).await?).collect();
+            licence::store::may_add_till(&folder, &tills, TillId(number), &runtime::clock::Clock::system())?;
             let till = till_peer(store, TillId(number));
             let (token, how) = below::invite(&database, &folder.join(trust::FOLDER), &till).await?;
             println!("{token}");

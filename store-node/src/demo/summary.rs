@@ -1,4 +1,4 @@
-//! The result of the demonstration: the tills' own journals compared with the head office's report.
+//! The result of the demonstration: the tills' own journals compared with the books of each back-office.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -8,13 +8,18 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use till::records;
 
+use super::third_party::ThirdParty;
 use crate::chain::Chain;
 
 /// Receipts read from a till at a time.
 const PAGE: u64 = 500;
 
-/// The summary, and whether the tills and the head office agree.
-pub(super) async fn of(chain: &Chain, settle_within: Duration) -> anyhow::Result<(String, bool)> {
+/// The summary, and whether the tills and every back-office agree.
+pub(super) async fn of(
+    chain: &Chain,
+    third_party: Option<&ThirdParty>,
+    settle_within: Duration,
+) -> anyhow::Result<(String, bool)> {
     let settled = chain.settle(settle_within).await;
     let (mut receipts, mut net) = (0_u64, Money::ZERO);
     let mut text = format!("\n{:<12}{:>10}{:>16}{:>12}\n", "till", "receipts", "net", "journal");
@@ -55,11 +60,22 @@ pub(super) async fn of(chain: &Chain, settle_within: Duration) -> anyhow::Result
     }
     writeln!(text, "{:<12}{receipts:>10}{net:>16}", "tills")?;
     writeln!(text, "{:<12}{hq_receipts:>10}{hq_net:>16}", "head office")?;
+    let mut third_party_agrees = None;
+    if let Some(third_party) = third_party {
+        let (taken, taken_net) = third_party.totals_after(&ours, receipts, settle_within).await?;
+        writeln!(text, "{:<12}{taken:>10}{taken_net:>16}", "third party")?;
+        third_party_agrees = Some((taken, taken_net) == (receipts, net));
+    }
     let (accounts, booked) = super::accounts::of(chain).await?;
     text.push_str(&accounts);
     let same = settled.is_ok() && booked && (receipts, net) == (hq_receipts, hq_net);
     let verdict =
         if same { "The head office agrees with the tills." } else { "THE HEAD OFFICE DOES NOT AGREE WITH THE TILLS." };
     writeln!(text, "{verdict}")?;
-    Ok((text, same))
+    match third_party_agrees {
+        Some(true) => writeln!(text, "The third-party back-office agrees with the tills.")?,
+        Some(false) => writeln!(text, "THE THIRD-PARTY BACK-OFFICE DOES NOT AGREE WITH THE TILLS.")?,
+        None => {}
+    }
+    Ok((text, same && third_party_agrees != Some(false)))
 }

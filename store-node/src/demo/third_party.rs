@@ -1,0 +1,131 @@
+//! An emulated third-party back-office. It talks to the chain only through Frontol files in two folders, and reads them
+//! with its own code, so that its totals are an independent check.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::Context;
+use domain::money::Money;
+use domain::vat::VatRate;
+use messages::v1::catalogue::{Item, Unit};
+use program::settings::Sections;
+use serde_json::json;
+use tokio::time::{Instant, sleep};
+
+use super::LOOK_EVERY;
+
+/// Its folders: goods for the chain, sales from it, and the sales that it has taken.
+const IN: &str = "in";
+const OUT: &str = "out";
+const BOOKED: &str = "booked";
+const GOODS_FLAG: &str = "goods-flag.txt";
+const EXPORT_EVERY_S: u64 = 3;
+/// The usual tax groups of the two VAT rates that the groceries have.
+const TAX_GROUP_10: u8 = 2;
+const TAX_GROUP_22: u8 = 11;
+
+#[derive(Clone)]
+pub(super) struct ThirdParty {
+    pub(super) folder: PathBuf,
+}
+
+impl ThirdParty {
+    pub(super) fn open(data: &Path) -> anyhow::Result<ThirdParty> {
+        let folder = data.join("erp");
+        [IN, OUT, BOOKED].iter().try_for_each(|inner| fs::create_dir_all(folder.join(inner)))?;
+        Ok(ThirdParty { folder })
+    }
+
+    /// The head office's table `[exchange.erp]`.
+    pub(super) fn exchange_settings(&self) -> anyhow::Result<Sections> {
+        let settings: exchange::settings::Settings = serde_json::from_value(json!({ "erp": {
+            "format": "frontol",
+            "from": self.folder.join(IN),
+            "poll_s": 1,
+            "settle_ms": 0,
+            "to": self.folder.join(OUT),
+            "every_s": EXPORT_EVERY_S,
+            "options": { "load_flag": GOODS_FLAG },
+        }}))?;
+        Ok(Sections::default().with(settings))
+    }
+
+    /// Write a load file and wait until the head office removes its flag.
+    pub(super) async fn send_goods(&self, items: &[Item], within: Duration) -> anyhow::Result<()> {
+        let mut text = "##@@&&\r\n#\r\n$$$ADDQUANTITY\r\n".to_owned();
+        for item in items {
+            let Item { code, name, price, .. } = item;
+            let (barcodes, is_weighed) = (item.barcodes.join(","), u8::from(item.unit == Unit::Kilogram));
+            let tax_group = if item.vat == VatRate::percent(10) { TAX_GROUP_10 } else { TAX_GROUP_22 };
+            let plu = item.plu.map(|plu| plu.to_string()).unwrap_or_default();
+            write!(text, "{code};{barcodes};{name};;{price};;;{is_weighed};;;;;;;;;1;;;;;;{tax_group};;{plu};\r\n")?;
+        }
+        let (flag, deadline) = (self.folder.join(IN).join(GOODS_FLAG), Instant::now() + within);
+        fs::write(flag.with_file_name("goods.txt"), text)?;
+        fs::write(&flag, "")?;
+        while flag.exists() {
+            anyhow::ensure!(Instant::now() < deadline, "the head office did not take the goods in time");
+            sleep(LOOK_EVERY).await;
+        }
+        Ok(())
+    }
+
+    /// Take sales until the task is dropped.
+    pub(super) async fn work(self) {
+        loop {
+            if let Err(error) = self.take_sales() {
+                tracing::warn!(%error, "the third-party back-office cannot take the sales");
+            }
+            sleep(Duration::from_secs(EXPORT_EVERY_S)).await;
+        }
+    }
+
+    fn take_sales(&self) -> std::io::Result<()> {
+        for file in fs::read_dir(self.folder.join(OUT))? {
+            let file = file?;
+            if let Some(name) =
+                file.file_name().to_str().filter(|name| name.starts_with("sales") && name.ends_with(".txt"))
+            {
+                // Under a new name: a file that is delivered twice must show in the totals.
+                fs::rename(file.path(), self.folder.join(BOOKED).join(format!("{}-{name}", uuid::Uuid::now_v7())))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Receipts and net sales of `tills` ("S0001/1"), once it has at least `receipts` or the time is up.
+    pub(super) async fn totals_after(
+        &self,
+        tills: &[String],
+        receipts: u64,
+        within: Duration,
+    ) -> anyhow::Result<(u64, Money)> {
+        let deadline = Instant::now() + within;
+        loop {
+            self.take_sales()?;
+            let totals = self.totals(tills)?;
+            if totals.0 >= receipts || Instant::now() >= deadline {
+                return Ok(totals);
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    }
+
+    fn totals(&self, tills: &[String]) -> anyhow::Result<(u64, Money)> {
+        let (mut receipts, mut net) = (0, Money::ZERO);
+        for file in fs::read_dir(self.folder.join(BOOKED))? {
+            for line in String::from_utf8_lossy(&fs::read(file?.path())?).lines() {
+                let field = |number: usize| line.split(';').nth(number - 1).unwrap_or_default();
+                // Transaction 55 closes a document; operation 0 is a sale, 1 a return with a negative total.
+                let is_receipt = field(4) == "55" && matches!(field(13), "0" | "1");
+                if is_receipt && tills.contains(&format!("{}/{}", field(27), field(5))) {
+                    receipts += 1;
+                    net += field(12).replace(',', ".").parse().with_context(|| format!("no total in {line}"))?;
+                }
+            }
+        }
+        Ok((receipts, net))
+    }
+}
