@@ -12,6 +12,8 @@ mod intake;
 mod licensing;
 #[path = "hq/pages.rs"]
 mod pages;
+#[path = "hq/settings.rs"]
+mod settings;
 #[path = "hq/tills.rs"]
 mod tills;
 #[path = "hq/words.rs"]
