@@ -1,7 +1,9 @@
 //! Ed25519 keys, and the vendor keys that this build trusts.
 
+use std::sync::LazyLock;
+
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
-use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, Signature, UnparsedPublicKey};
+use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -63,8 +65,10 @@ impl SecretKey {
         PublicKey(self.pair().public_key().as_ref().try_into().expect("an Ed25519 public key has 32 bytes"))
     }
 
-    pub(crate) fn sign(&self, text: &[u8]) -> Signature {
-        self.pair().sign(text)
+    /// The public key, the signature and `text`.
+    pub(crate) fn sign(&self, text: &[u8]) -> Vec<u8> {
+        let pair = self.pair();
+        [pair.public_key().as_ref(), pair.sign(text).as_ref(), text].concat()
     }
 
     fn pair(&self) -> Ed25519KeyPair {
@@ -87,6 +91,7 @@ impl From<SecretKey> for String {
 
 /// Who may sign licences. Compiled in: with a key from the settings, anyone could sign their own.
 pub fn vendor_keys() -> Vec<PublicKey> {
+    static DEVELOPMENT: LazyLock<PublicKey> = LazyLock::new(|| SecretKey::development().public());
     let pinned = include_str!("../vendor-keys.txt").lines().filter_map(|line| from_hex(line).ok()).map(PublicKey);
-    pinned.chain(cfg!(debug_assertions).then(|| SecretKey::development().public())).collect()
+    pinned.chain(cfg!(debug_assertions).then(|| *DEVELOPMENT)).collect()
 }

@@ -35,8 +35,7 @@ impl<D: Document> Signed<D> {
         let mut json = serde_json::to_value(document).expect("a document can be written as JSON");
         json.sort_all_objects();
         let text = format!("{FORMAT}{}/{json}", D::KIND).into_bytes();
-        let bytes = [key.public().0.as_slice(), key.sign(&text).as_ref(), text.as_slice()].concat();
-        Signed { base64: BASE64_NOPAD.encode(&bytes), kind: PhantomData }
+        Signed { base64: BASE64_NOPAD.encode(&key.sign(&text)), kind: PhantomData }
     }
 
     /// The document, if one of the `trusted` keys signed it. Fails with one of the first four reasons.

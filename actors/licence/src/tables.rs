@@ -56,10 +56,15 @@ pub(crate) fn seats(pool: &Pool) -> Table {
     Rows::new(bought.chain(pool.totals().products.keys()).collect::<BTreeSet<_>>())
         .text("product", |product| *product)
         .count("limit", |product| pool.ceiling(product))
+        .summed()
         .count("allotted", |product| pool.totals().usage(product).held)
+        .summed()
         .count("in_use", |product| pool.totals().usage(product).in_use)
+        .summed()
         .count("free", |product| pool.free(product))
+        .summed()
         .count("without_seat", |product| pool.totals().usage(product).waiting)
+        .summed()
         .table()
 }
 
@@ -68,8 +73,11 @@ pub(crate) fn stores(words: &Words, shares: &[Share], zone: FixedOffset) -> Tabl
     Rows::new(shares)
         .text("store", |share| share.store.clone())
         .count("allotted", |share| sum(share, |usage| usage.held))
+        .summed()
         .count("in_use", |share| sum(share, |usage| usage.in_use))
+        .summed()
         .count("without_seat", |share| sum(share, |usage| usage.waiting))
+        .summed()
         .text("last_seen", |share| words.time(share.renewed_ms, zone))
         .text("allotted_until", |share| match share.is_uncovered {
             true => words.say("pool-uncovered"),
@@ -84,7 +92,8 @@ pub(crate) fn machines(words: &Words, shares: &[Share], zone: FixedOffset) -> Ta
         .text("till", |(_, machine)| machine.till)
         .text("machine", |(_, machine)| machine.name.clone())
         .text("product", |(_, machine)| machine.product.clone())
-        .word("has_seat", |(_, machine)| if machine.has_seat { "yes" } else { "no" })
+        .count("seats", |(_, machine)| machine.has_seat)
+        .summed()
         .text("last_seen", |(_, machine)| words.time(machine.seen_ms, zone))
         .table()
 }

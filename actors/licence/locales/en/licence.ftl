@@ -52,11 +52,9 @@ column-allotted = Allotted
 column-in-use = In use
 column-free = Free
 column-without-seat = Tills without a seat
-column-has-seat = Has a seat
+column-seats = Seats
 column-last-seen = Last seen
 column-allotted-until = Allotted until
-word-yes = Yes
-word-no = No
 
 licence-unreadable = This is not a licence file, or part of it is missing
 remedy-unreadable = Use the whole text, including the BEGIN and END lines.

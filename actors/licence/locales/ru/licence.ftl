@@ -52,11 +52,9 @@ column-allotted = Выделено
 column-in-use = Занято
 column-free = Свободно
 column-without-seat = Касс без места
-column-has-seat = Есть место
+column-seats = Мест
 column-last-seen = Последняя связь
 column-allotted-until = Выделены до
-word-yes = Да
-word-no = Нет
 
 licence-unreadable = Это не файл лицензии, или он неполный
 remedy-unreadable = Нужен весь текст, включая строки BEGIN и END.

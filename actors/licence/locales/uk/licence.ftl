@@ -52,11 +52,9 @@ column-allotted = Виділено
 column-in-use = Зайнято
 column-free = Вільно
 column-without-seat = Кас без місця
-column-has-seat = Має місце
+column-seats = Місць
 column-last-seen = Останній зв’язок
 column-allotted-until = Виділено до
-word-yes = Так
-word-no = Ні
 
 licence-unreadable = Це не файл ліцензії, або він неповний
 remedy-unreadable = Потрібен увесь текст разом із рядками BEGIN та END.
