@@ -24,7 +24,7 @@ struct Office {
 impl Office {
     async fn open() -> Office {
         let folder = tempfile::tempdir().unwrap();
-        let mut settings = Settings::in_process(&folder.path().join("data"));
+        let mut settings = Settings::in_process(folder.path().join("data"));
         let (machine, token) = ("admin".to_owned(), TOKEN.to_owned());
         settings.machines =
             vec![web::doors::Machine { machine, token, role: Role::HqAdmin, stores: Stores::default() }];
