@@ -62,10 +62,11 @@ impl<M: Message> Message for Envelope<M> {
     type Result = ();
 }
 
-/// Show the state. `None` while the child is down.
+/// Show the state. `None` while the child is down. It carries its own channel because actix skips a message whose
+/// sender has stopped waiting, and no other is sent until this one was handled.
 #[derive(Debug, Message)]
-#[rtype(result = "Option<serde_json::Value>")]
-pub(crate) struct Observe;
+#[rtype(result = "()")]
+pub(crate) struct Observe(pub(crate) oneshot::Sender<Option<serde_json::Value>>);
 
 #[derive(Debug, Message)]
 #[rtype(result = "()")]
@@ -368,13 +369,13 @@ where
 }
 
 impl<A: Actor> Handler<Observe> for Host<A> {
-    type Result = Option<serde_json::Value>;
+    type Result = ();
 
-    fn handle(&mut self, _: Observe, _: &mut Context<Host<A>>) -> Option<serde_json::Value> {
+    fn handle(&mut self, Observe(answer): Observe, _: &mut Context<Host<A>>) {
         self.room.slot.stats.being_observed.store(false, Ordering::Release);
         let state = self.living.as_ref().and_then(|(actor, _)| state_of(actor));
         self.room.slot.stats.counts().last_state = state.clone();
-        state
+        answer.send(state).ok();
     }
 }
 

@@ -65,8 +65,10 @@ impl<A: Actor> AnyChild for Child<A> {
         let Some(address) = self.slot.address.load_full().filter(|_| self.slot.may_be_observed()) else {
             return std::future::ready(stats.counts().last_state.clone()).boxed();
         };
+        let (answer, state) = oneshot::channel();
+        address.do_send(Observe(answer));
         async move {
-            match tokio::time::timeout(OBSERVE_DEADLINE, address.send(Observe)).await {
+            match tokio::time::timeout(OBSERVE_DEADLINE, state).await {
                 Ok(Ok(state)) => state,
                 _ => stats.counts().last_state.clone(),
             }

@@ -276,6 +276,20 @@ async fn stop_while_starting_ends_stopped() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_actor_that_was_too_busy_to_show_its_state_shows_it_later() {
+    on_one_thread(async {
+        let (node, child) = one(&Disk::default()).await;
+        child.reference::<HangForEver>().tell(HangForEver).expect("there is room");
+        assert_eq!(view(&node, "counter").await.state, None);
+        node.order("counter", Order::Restart).await.expect("it exists");
+        eventually("restarted", async || child.reference::<Add>().ask(Add(0)).await.is_ok()).await;
+        assert_eq!(child.reference::<Add>().ask(Add(3)).await, Ok(3));
+        assert_eq!(view(&node, "counter").await.state, Some(serde_json::json!({ "total": 3 })));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn fault_f07_a_stuck_handler_is_told_holds_up_nobody_else_and_can_be_restarted() {
     on_one_thread(async {
         let mut tree = Tree::new("test");
