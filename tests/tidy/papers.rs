@@ -203,7 +203,9 @@ fn every_setting_is_in_a_deployed_file_and_back() {
             seen.extend(section.and_then(|name| name.rsplit('.').next()).map(|name| name.replace('-', "_")));
         }
         match text.parse::<Table>() {
-            Ok(table) => {
+            Ok(mut table) => {
+                // A partner's keys depend on its format. The schemes' tests start these files, which checks them.
+                table.remove("exchange");
                 let mut keys = BTreeSet::new();
                 keys_of(&Value::Table(table), &mut keys);
                 for key in keys.iter().filter(|key| !settings.is_empty() && !settings.contains_key(*key)) {
