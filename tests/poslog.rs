@@ -33,14 +33,14 @@ fn an_export_imported_twice_gives_the_same_sales_reports() {
     std::fs::write(folder.path().join("days.jsonl"), DAYS.trim_start()).unwrap();
     run("store-node", "replay days.jsonl --data chain");
     let period = "--from 2026-06-01 --to 2026-06-02";
-    run("hq-node", &format!("exchange export --data chain/hq --format poslog {period} --out days.xml"));
+    run("hq-node", &format!("exchange export --data chain --format poslog {period} --out days.xml"));
     for outcome in ["receipts: 4 new", "receipts: 4 unchanged"] {
         let said = run("hq-node", "exchange import days.xml --data empty --format poslog");
         assert!(said.contains(outcome), "{said}");
     }
     for by in ["day", "store", "till", "product", "hour", "tender", "vat"] {
         let report = |data| run("hq-node", &format!("report sales --data {data} --by {by} --format csv {period}"));
-        let original = report("chain/hq");
+        let original = report("chain");
         assert!(original.lines().count() > 2, "{original}");
         assert_eq!(report("empty").replace("1000001", "1").replace("1000002", "2"), original, "by {by}");
     }
