@@ -70,13 +70,13 @@ run_one_process() {
 
 # Run the command $2... in the background with the log $1.log, and set `link` to its link address once it listens.
 serve() {
-    local log="$1.log" pages
-    [ ! -f "$log" ] || mv "$log" "$1.previous.log"
-    : >"$log"
+    local log="$1.log" first pages
+    touch "$log"
+    first=$(($(wc -l <"$log") + 1))
     "${@:2}" >>"$log" 2>&1 &
     started="$! $started"
     for _ in $(seq 1200); do
-        pages="$(sed -En 's#^(The head office is|store .* serves its pages) at (https?://[^/]*).*#\2#p' "$log")"
+        pages="$(tail -n "+$first" "$log" | sed -En 's#^(The head office is|store .* serves its pages) at (https?://[^/]*).*#\2#p')"
         if [ -n "$pages" ]; then
             echo "$1: $pages/, log in $PWD/$log"
             link="ws${pages#http}"
@@ -86,7 +86,7 @@ serve() {
         sleep 0.1
     done
     echo "$1 did not start:" >&2
-    tail "$log" >&2
+    tail -n "+$first" "$log" >&2
     exit 1
 }
 

@@ -154,7 +154,8 @@ async fn draw_journal(page: &Page, chosen: &Chosen, told: Told) -> Answer {
     let mut state = section(table, Some("partners"));
     state.title = words.say("exchange-state");
     state.facts = tables::settings(words, partner);
-    state.forms = vec![
+    let mut actions = Section::new(words.say("exchange-actions"));
+    actions.forms = vec![
         Form::post("", &here, vec![button("run", words.say("exchange-run"))]),
         Form::post(words.say("resend-title"), &here, vec![button("resend", words.say("resend-button"))])
             .note(words.say("resend-note"))
@@ -168,7 +169,12 @@ async fn draw_journal(page: &Page, chosen: &Chosen, told: Told) -> Answer {
         list.links.push((words.say("journal-older"), format!("{here}&before={}", last.number)));
     }
     let title = words.with("partner-title", [("partner", partner.name.as_str().into())]);
-    draw_live(page, &title, &address(LIVE, partner), &Sheet { told, sections: vec![state, list], ..Sheet::default() })
+    draw_live(
+        page,
+        &title,
+        &address(LIVE, partner),
+        &Sheet { told, sections: vec![state, actions, list], ..Sheet::default() },
+    )
 }
 
 fn period_fields(page: &Page) -> Vec<Field> {

@@ -22,9 +22,9 @@ const OUT: &str = "out";
 const BOOKED: &str = "booked";
 const GOODS_FLAG: &str = "goods-flag.txt";
 const EXPORT_EVERY_S: u64 = 3;
-/// The usual tax groups of the two VAT rates that the groceries have.
-const TAX_GROUP_10: u8 = 2;
-const TAX_GROUP_22: u8 = 11;
+/// Its tax groups for the two VAT rates that the groceries have.
+const TAX_GROUP_10: &str = "2";
+const TAX_GROUP_22: &str = "11";
 
 #[derive(Clone)]
 pub(super) struct ThirdParty {
@@ -47,7 +47,7 @@ impl ThirdParty {
             "settle_ms": 0,
             "to": self.folder.join(OUT),
             "every_s": EXPORT_EVERY_S,
-            "options": { "load_flag": GOODS_FLAG },
+            "options": { "load_flag": GOODS_FLAG, "tax_groups": { TAX_GROUP_10: "10", TAX_GROUP_22: "22" } },
         }}))?;
         Ok(Sections::default().with(settings))
     }

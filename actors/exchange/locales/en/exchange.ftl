@@ -1,5 +1,6 @@
 exchange-title = Exchange
 exchange-state = State
+exchange-actions = Actions
 exchange-run = Exchange now
 exchange-done-run = The exchange was requested. Anything new will appear in the journal.
 exchange-done-resend = The period is queued to be sent again.
@@ -59,6 +60,7 @@ entry-kind-import = Import
 entry-kind-export = Export
 entry-kind-resend = Repeated export
 entry-kind-pull = Partner's request
+entry-batched = batches created
 entry-state-waiting = waiting
 entry-state-working = in progress
 entry-state-done = done

@@ -1,5 +1,6 @@
 exchange-title = Обмен
 exchange-state = Состояние
+exchange-actions = Действия
 exchange-run = Выполнить обмен
 exchange-done-run = Обмен запрошен. Новые данные появятся в журнале.
 exchange-done-resend = Период поставлен в очередь на повторную выгрузку.
@@ -59,6 +60,7 @@ entry-kind-import = Загрузка
 entry-kind-export = Выгрузка
 entry-kind-resend = Повторная выгрузка
 entry-kind-pull = Запрос системы
+entry-batched = пакеты созданы
 entry-state-waiting = в очереди
 entry-state-working = выполняется
 entry-state-done = выполнено

@@ -1,5 +1,6 @@
 exchange-title = Обмін
 exchange-state = Стан
+exchange-actions = Дії
 exchange-run = Виконати обмін
 exchange-done-run = Запит на обмін прийнято. Нові дані з’являться в журналі.
 exchange-done-resend = Період поставлено в чергу на повторне вивантаження.
@@ -59,6 +60,7 @@ entry-kind-import = Завантаження
 entry-kind-export = Вивантаження
 entry-kind-resend = Повторне вивантаження
 entry-kind-pull = Запит системи
+entry-batched = пакети створено
 entry-state-waiting = у черзі
 entry-state-working = виконується
 entry-state-done = виконано

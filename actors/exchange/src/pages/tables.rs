@@ -4,7 +4,7 @@ use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
 use super::{ENTRY, JOURNAL, address, entry_address};
-use crate::journal::{Entry, State, Status};
+use crate::journal::{Entry, EntryKind, State, Status};
 use crate::partner::Partner;
 
 /// A partner may answer with a whole page; the entry shows the rest.
@@ -13,7 +13,11 @@ const ANSWER_CHARS_MAX: usize = 160;
 pub(super) async fn partners(words: &Words, partners: &[Partner]) -> anyhow::Result<Table> {
     let mut rows = Vec::new();
     for partner in partners {
-        rows.push((partner, partner.status().await?));
+        let mut status = partner.status().await?;
+        // A refused file is no error of the line, but the tills lack its prices.
+        let refused = partner.journal.newest("kind = 'import'", &[]).await?.filter(|last| last.state == State::Failed);
+        status.error = status.error.or(refused.map(|last| format!("{}: {}", last.name, last.answer)));
+        rows.push((partner, status));
     }
     Ok(TableOf::new(words.say("partners-title"), rows)
         .text(words.say("partner-name"), |(partner, _)| Cell::link(&partner.name, address(JOURNAL, partner)))
@@ -71,6 +75,10 @@ pub(super) fn journal(words: &Words, partner: &Partner, entries: &[Entry]) -> Ta
 }
 
 fn state(words: &Words, entry: &Entry) -> Cell {
+    // Its batches have their own entries, which say whether they arrived.
+    if (entry.kind, entry.state) == (EntryKind::Resend, State::Done) {
+        return Cell::text(words.say("entry-batched")).tone("quiet");
+    }
     Cell::text(words.say(&format!("entry-state-{}", entry.state))).tone(match entry.state {
         State::Done => "good",
         State::Failed => "bad",
