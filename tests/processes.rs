@@ -14,7 +14,7 @@ mod scales;
 mod several;
 mod shop;
 mod starts;
-mod terminal;
+pub(crate) mod terminal;
 
 use std::time::Duration;
 

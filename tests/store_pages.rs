@@ -147,7 +147,22 @@ fn every_page_of_a_store_asks_who_comes_and_what_they_may() {
                 assert_eq!(answer.status() != StatusCode::FORBIDDEN, role.may(right), "{method} {path} as {role}");
             }
         }
-        assert_eq!(open, ["GET /sign-in", "POST /sign-in", "POST /sign-out", "POST /language"]);
+        assert_eq!(
+            open,
+            [
+                "GET /sign-in",
+                "POST /sign-in",
+                "POST /sign-out",
+                "POST /language",
+                // Exchange partners, who send their own user and password.
+                "GET /SET-ERPIntegration/{service}",
+                "POST /SET-ERPIntegration/{service}",
+                "GET /SET-ERPIntegration/SET/{service}",
+                "POST /SET-ERPIntegration/SET/{service}",
+                "GET /exchange/commerceml",
+                "POST /exchange/commerceml"
+            ]
+        );
         assert!(Role::StoreAdmin.may(Right::OperateScales) && !Role::HqAnalyst.may(Right::OperateScales));
         let (_, analyst) = &sessions[0];
         let read =

@@ -78,11 +78,16 @@ pub(crate) struct Terminal {
 impl Terminal {
     /// Run `store-node till` with these settings.
     pub(crate) fn open(settings: &Path) -> Terminal {
+        let mut command = CommandBuilder::new(binary("store-node"));
+        command.args([Path::new("till"), Path::new("--config"), settings]);
+        Terminal::run(command)
+    }
+
+    /// Run any command that opens a till.
+    pub(crate) fn run(mut command: CommandBuilder) -> Terminal {
         // Tills of the first release need one more row.
         let size = PtySize { rows: SIZE.rows + u16::from(uses_earlier()), ..SIZE };
         let pair = native_pty_system().openpty(size).expect("a terminal can be opened");
-        let mut command = CommandBuilder::new(binary("store-node"));
-        command.args([Path::new("till"), Path::new("--config"), settings]);
         command.env("TERM", "xterm-256color");
         let child = pair.slave.spawn_command(command).expect("the till starts");
         let mut output = pair.master.try_clone_reader().expect("a terminal can be read");
@@ -222,14 +227,24 @@ impl Terminal {
 
     /// Sign on and open the shift, as soon as the staff list has arrived.
     pub(crate) async fn open_shift(&mut self) {
+        self.open_shift_with("1111").await;
+    }
+
+    /// The same if operator 1 has another PIN.
+    pub(crate) async fn open_shift_with(&mut self, pin: &str) {
         self.shows("Open the shift").await;
         self.press("1\r").await;
-        self.press("1111\r").await;
-        self.press("5000\r").await;
-        while !self.led_to(" SALE ").await.expect("the till stays") {
-            // The number is still in its field.
-            self.press("1111\r").await;
+        let deadline = Instant::now() + PATIENCE;
+        loop {
+            // A long PIN in one stroke would be taken for a scan. After a refusal the number is still in its field.
+            let (first, last) = pin.split_at(pin.len() - 4);
+            self.key_in(first).await;
+            self.press(&format!("{last}\r")).await;
             self.press("5000\r").await;
+            if self.led_to(" SALE ").await.expect("the till stays") {
+                return;
+            }
+            assert!(Instant::now() < deadline, "the shift does not open:\n{}", self.screen());
         }
     }
 

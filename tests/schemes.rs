@@ -1,0 +1,211 @@
+//! The deployment schemes, started by their own commands with the settings that are shipped.
+
+mod partner;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+use nix::sys::signal::Signal;
+use portable_pty::CommandBuilder;
+
+use crate::processes::PATIENCE;
+use crate::processes::program::{Program, binary, free_port};
+use crate::processes::terminal::Terminal;
+use crate::sandbox::{eventually, in_system};
+
+struct Scheme {
+    shipped: PathBuf,
+    folder: tempfile::TempDir,
+    /// Of the head office and of the store server.
+    ports: [u16; 2],
+}
+
+impl Scheme {
+    fn new(name: &str) -> Scheme {
+        let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join("../deploy/schemes").join(name);
+        Scheme { shipped, folder: tempfile::tempdir().expect("a folder"), ports: [free_port(), free_port()] }
+    }
+
+    fn start(&self) -> Terminal {
+        let mut command = CommandBuilder::new(self.shipped.join("start"));
+        command.arg(self.folder.path());
+        command.env("PROGRAMS", binary("store-node").parent().expect("it is in a folder"));
+        command.env("HQ_PORT", self.ports[0].to_string());
+        command.env("STORE_PORT", self.ports[1].to_string());
+        Terminal::run(command)
+    }
+
+    /// As the scheme's page describes it.
+    async fn first_sale(&self) -> Terminal {
+        let mut till = self.start();
+        till.shows("Press Enter").await;
+        let screen = till.screen();
+        let printed = |label| screen.lines().find_map(|line| line.strip_prefix(label)).expect("it is printed").trim();
+        till.press("\r").await;
+        till.open_shift_with(printed("PIN of operator 1:")).await;
+        till.sell(1).await;
+        for port in self.ports {
+            partner::Browser::sign_in(format!("http://127.0.0.1:{port}"), "admin", printed("password of admin:")).await;
+        }
+        till
+    }
+
+    /// Run `hq-node` or `store-node` with its settings.
+    fn run(&self, node: &str, arguments: &str) -> Output {
+        let mut command = Command::new(binary(&format!("{node}-node")));
+        command.args(arguments.split(' ')).arg("--config").arg(self.shipped.join(format!("{node}.toml")));
+        command.current_dir(&self.folder).output().expect("it starts")
+    }
+
+    async fn reports(&self, row: &str) {
+        let report = || stdout(self.run("hq", "report sales --by till --format csv"));
+        eventually(row, PATIENCE, async || report().lines().any(|line| line == row).then_some(())).await;
+    }
+
+    async fn stop(&self, till: Terminal) {
+        till.leave().await;
+        for port in self.ports {
+            assert!(std::net::TcpListener::bind(("127.0.0.1", port)).is_ok(), "a node is still running");
+        }
+    }
+}
+
+const ONE_MILK: &str = "S0001/1,1,89.90,0.00,89.90,8.17";
+const TWO_MILKS: &str = "S0001/1,2,179.80,0.00,179.80,16.34";
+
+fn stdout(output: Output) -> String {
+    let [out, errors] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes).into_owned());
+    assert!(output.status.success(), "{out}{errors}");
+    out
+}
+
+/// The totals of the receipts in a Frontol report.
+fn totals(report: &str) -> Vec<String> {
+    let rows = report.lines().skip(3).map(|line| line.split(';').collect::<Vec<_>>());
+    rows.filter(|row| row[3] == "55" && ["0", "1"].contains(&row[12])).map(|row| row[11].replace(',', ".")).collect()
+}
+
+fn reports(folder: &Path) -> impl Iterator<Item = PathBuf> {
+    let files = fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path());
+    files.filter(|file| file.extension().is_some_and(|end| end == "txt"))
+}
+
+/// The sorted totals in a third party's folder, once it has at least `count`.
+async fn delivered(folder: &Path, count: usize) -> Vec<String> {
+    let look = async || {
+        let mut all: Vec<_> = reports(folder)
+            .flat_map(|file| totals(&String::from_utf8_lossy(&fs::read(file).expect("a report"))))
+            .collect();
+        all.sort();
+        (all.len() >= count).then_some(all)
+    };
+    eventually("the sales at the third party", PATIENCE, look).await
+}
+
+#[test]
+fn the_general_scheme_sells_and_one_backup_brings_the_whole_shop_back() {
+    in_system(async {
+        let scheme = Scheme::new("general");
+        let till = scheme.first_sale().await;
+        scheme.reports(ONE_MILK).await;
+        stdout(scheme.run("store", "backup copy"));
+        for (node, command) in [("store", "restore copy"), ("hq", "restore copy"), ("hq", "serve")] {
+            let refusal = String::from_utf8(scheme.run(node, command).stderr).unwrap();
+            assert!(refusal.contains("already open in another process"), "{node} {command}: {refusal}");
+        }
+        scheme.stop(till).await;
+
+        fs::remove_dir_all(scheme.folder.path().join("data")).unwrap();
+        stdout(scheme.run("store", "restore copy"));
+        scheme.reports(ONE_MILK).await;
+        let mut till = scheme.start();
+        till.shows("receipt 00000002").await;
+        till.sell(2).await;
+        scheme.reports(TWO_MILKS).await;
+        scheme.stop(till).await;
+    });
+}
+
+#[test]
+fn the_distributed_scheme_sells_and_starts_again_with_its_keys() {
+    in_system(async {
+        let scheme = Scheme::new("distributed");
+        scheme.stop(scheme.first_sale().await).await;
+        let mut till = scheme.start();
+        till.shows("receipt 00000002").await;
+        till.sell(2).await;
+        scheme.reports(TWO_MILKS).await;
+        scheme.stop(till).await;
+    });
+}
+
+fn sells_to_a_third_party(name: &str) {
+    in_system(async {
+        let scheme = Scheme::new(name);
+        let till = scheme.first_sale().await;
+        assert_eq!(delivered(&scheme.folder.path().join("erp/out"), 1).await, ["89.90"]);
+        scheme.reports(ONE_MILK).await;
+        scheme.stop(till).await;
+    });
+}
+
+#[test]
+fn the_general_third_party_scheme_takes_goods_and_hands_over_the_sale() {
+    sells_to_a_third_party("general-third-party");
+}
+
+#[test]
+fn the_distributed_third_party_scheme_takes_goods_and_hands_over_the_sale() {
+    sells_to_a_third_party("distributed-third-party");
+}
+
+#[test]
+fn a_shop_in_one_process_is_refused_if_its_nodes_do_not_fit_together() {
+    let Scheme { shipped, folder, .. } = Scheme::new("general");
+    for (right, wrong, reason) in [
+        ("\"hq\", ", "", "[server] needs the address `hq`"),
+        ("\"server\", ", "", "[till] needs the address `server`"),
+        ("tls = false", "tokens = false", "allows tokens"),
+        ("data/hq", "data/../hq", "must be a folder inside"),
+        ("data/hq", "data", "must be a folder inside"),
+        ("\"hq.toml\"", "\"office.toml\"", "office.toml\" not found"),
+        ("name =", "nmae =", "hq.toml: unknown field `nmae`"),
+    ] {
+        for file in ["hq.toml", "store.toml"] {
+            let text = fs::read_to_string(shipped.join(file)).unwrap();
+            fs::write(folder.path().join(file), text.replace(right, wrong)).unwrap();
+        }
+        let refusal = store_node::settings::read(&folder.path().join("store.toml")).unwrap_err().to_string();
+        assert!(refusal.contains(reason), "{refusal}");
+    }
+}
+
+#[test]
+fn the_demo_shows_every_scheme_and_its_back_offices_agree() {
+    let demo = |arguments: &str, tills: usize, has_third_party: bool| {
+        let folder = tempfile::tempdir().unwrap();
+        let log = folder.path().join("demo.log");
+        let (program, temporary) = (binary("store-node"), format!("TMPDIR={}", folder.path().display()));
+        let mut line = vec![temporary.as_str(), program.to_str().unwrap(), "demo"];
+        line.extend(arguments.split(' ').chain(["--listen", "127.0.0.1:0"]));
+        let demo = Program::begin(Path::new("env"), &line, log);
+        let said = in_system(async {
+            let says = async |text| {
+                eventually(text, PATIENCE, async || Some(demo.said()).filter(|said| said.contains(text))).await
+            };
+            says("The first receipt").await;
+            demo.signal(Signal::SIGINT);
+            says("\ntills ").await
+        });
+        assert_eq!(said.matches("unbroken").count(), tills, "{said}");
+        assert!(said.contains("The head office agrees"), "{said}");
+        assert_eq!(said.contains("The third-party back-office agrees"), has_third_party, "{said}");
+    };
+    std::thread::scope(|threads| {
+        threads.spawn(|| demo("--scheme general", 2, false));
+        threads.spawn(|| demo("-- --scheme general-third-party", 2, true));
+        threads.spawn(|| demo("-- --scheme distributed", 4, false));
+        threads.spawn(|| demo("--scheme distributed-third-party", 4, true));
+    });
+}
