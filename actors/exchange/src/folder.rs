@@ -18,8 +18,8 @@ const STAGED_FILE: &str = ".part";
 #[error("the partner has not collected {0} yet")]
 pub(crate) struct NotCollected(String);
 
-/// Tells one version of a file from the next. Sorts by age.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+/// Tells one version of a file from the next.
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Stamp {
     modified: Option<SystemTime>,
     pub(crate) bytes: u64,
@@ -49,12 +49,17 @@ pub(crate) fn list(folder: &Path) -> io::Result<Vec<(Stamp, PathBuf)>> {
     Ok(files)
 }
 
+/// Files that were written together often have the same time; then their names decide.
+pub(crate) fn oldest_first(files: &mut [(Stamp, PathBuf)]) {
+    files.sort_by_cached_key(|(stamp, path)| (stamp.modified, path.clone()));
+}
+
 /// Move `file` into `done/` beside it, which keeps the newest hundred files.
 pub fn archive(file: &Path) -> io::Result<()> {
     let done = file.with_file_name("done");
     fs::create_dir_all(&done)?;
     let mut kept = list(&done)?;
-    kept.sort();
+    oldest_first(&mut kept);
     kept.iter().rev().skip(ARCHIVED_MAX - 1).try_for_each(|(_, old)| fs::remove_file(old))?;
     fs::rename(file, done.join(file.file_name().unwrap_or_default()))
 }

@@ -111,7 +111,7 @@ fn list(format: &dyn Format, from: &Path, may_create: bool) -> anyhow::Result<Ve
         fs::create_dir_all(&inbox)?;
         files.extend(folder::list(&inbox)?);
     }
-    files.sort();
+    folder::oldest_first(&mut files);
     Ok(files)
 }
 

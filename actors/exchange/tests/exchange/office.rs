@@ -89,11 +89,14 @@ pub(crate) fn write_stream(format: &str, options: Value, stream: &str, documents
 pub(crate) struct Port {
     records: Mutex<Vec<Record>>,
     pub(crate) is_down: AtomicBool,
+    /// Imports wait while a test holds it.
+    pub(crate) gate: tokio::sync::Mutex<()>,
 }
 
 impl Intake for Port {
     fn take(&self, incoming: Incoming) -> Taking<'_> {
         Box::pin(async move {
+            drop(self.gate.lock().await);
             if self.is_down.load(Ordering::Relaxed) {
                 return Err(IntakeError::unavailable("the catalogue is busy"));
             }
