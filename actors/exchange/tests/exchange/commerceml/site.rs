@@ -100,11 +100,14 @@ async fn files_come_in_chunks_and_each_upload_is_applied_once() {
 }
 
 #[actix::test]
-async fn the_files_of_an_archive_are_imported_by_name() {
+async fn the_files_of_an_archive_are_imported_by_name_with_progress() {
     let session = Session::begin("catalog").await;
     let files =
         [("offers0_1.xml", priced("5")), ("import_files/a.jpg", "-".into()), ("import0_1.xml", product("7", ""))];
     session.upload("v8_1A2B_3.zip", zipped(&files)).await;
+    let busy = session.office.port.gate.lock().await;
+    assert_eq!(session.get("import&filename=import0_1.xml").await, "progress\nimporting import0_1.xml");
+    drop(busy);
     assert!(session.import("import0_1.xml").await.starts_with("success\n"));
     assert_eq!((session.office.imported().len(), session.prices().len()), (1, 0));
     assert!(session.import("offers0_1.xml").await.starts_with("success\n"));
