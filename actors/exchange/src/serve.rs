@@ -5,7 +5,7 @@ use std::io::{Seek, SeekFrom};
 
 use actix_web::body::{BodyStream, MessageBody};
 use actix_web::error::{ErrorPayloadTooLarge, ErrorRequestTimeout, InternalError};
-use actix_web::http::header::{AUTHORIZATION, RETRY_AFTER, WWW_AUTHENTICATE};
+use actix_web::http::header::{AUTHORIZATION, ORIGIN, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::web::{Data, Payload};
 use actix_web::{Error, HttpRequest, HttpResponse, HttpResponseBuilder};
 use data_encoding::{BASE64, HEXLOWER};
@@ -23,14 +23,17 @@ use crate::partner::{Exchange, Partner};
 pub const COOKIE: &str = "openstore_exchange";
 const DAY_MS: i64 = 86_400_000;
 
-/// The partner of this format whose Basic credentials or session the request has. Otherwise 401, or 429 after several
-/// wrong attempts.
+/// The partner of this format whose Basic credentials or session the request has, or that lists its address. Otherwise
+/// 401, or 429 after several wrong attempts.
 pub fn caller(request: &HttpRequest, format: &str) -> Result<Partner, Error> {
     let unknown = || {
         let challenge = (WWW_AUTHENTICATE, "Basic realm=\"exchange\", charset=\"UTF-8\"");
         refusal(HttpResponse::Unauthorized().insert_header(challenge), "wrong or missing user name and password")
     };
     let (credentials, cookie) = (basic(request), request.cookie(COOKIE));
+    if let Some(partner) = by_address(request, format).filter(|_| credentials.is_none()) {
+        return Ok(partner.clone());
+    }
     // Clients first ask without credentials, which is no guess.
     let exchange = request.app_data::<Data<Exchange>>().filter(|_| credentials.is_some() || cookie.is_some());
     let exchange = exchange.ok_or_else(unknown)?;
@@ -59,6 +62,16 @@ pub fn caller(request: &HttpRequest, format: &str) -> Result<Partner, Error> {
     };
     exchange.throttle.right(&key);
     Ok(partner.clone())
+}
+
+/// Only the socket's address counts, since anyone can write `X-Forwarded-For`. A call with an `Origin` comes from a web
+/// page that is open on the partner's computer, not from the partner.
+fn by_address<'a>(request: &'a HttpRequest, format: &str) -> Option<&'a Partner> {
+    let peer = request.peer_addr().filter(|_| !request.headers().contains_key(ORIGIN))?.ip().to_canonical();
+    request.app_data::<Data<Exchange>>()?.partners().iter().find(|partner| {
+        let settings = &partner.settings;
+        settings.format == format && settings.allow_from.iter().any(|listed| listed.to_canonical() == peer)
+    })
 }
 
 /// The value of [`COOKIE`]. Every process accepts it until the end of the next day, or a change of the password.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -39,11 +40,16 @@ impl TryFrom<BTreeMap<String, PartnerSettings>> for Settings {
     type Error = String;
 
     fn try_from(partners: BTreeMap<String, PartnerSettings>) -> Result<Settings, String> {
-        let mut users = BTreeMap::new();
+        let (mut users, mut callers) = (BTreeMap::new(), BTreeMap::new());
         for (name, partner) in &partners {
             partner.check(name).map_err(|error| format!("partner \"{name}\": {error:#}"))?;
             if let Some(other) = partner.user.as_ref().and_then(|user| users.insert((&partner.format, user), name)) {
                 return Err(format!("partners \"{other}\" and \"{name}\" have the same user"));
+            }
+            for address in &partner.allow_from {
+                if let Some(other) = callers.insert(address.to_canonical(), name).filter(|other| *other != name) {
+                    return Err(format!("partners \"{other}\" and \"{name}\" both have {address} in `allow_from`"));
+                }
             }
         }
         Ok(Settings(partners))
@@ -77,6 +83,8 @@ pub struct PartnerSettings {
     /// With which the partner calls us.
     pub user: Option<String>,
     pub password: Option<String>,
+    /// The addresses from which the partner calls us without credentials. Empty: none.
+    pub allow_from: Vec<IpAddr>,
     /// With which we call the partner.
     pub remote_user: Option<String>,
     pub remote_password: Option<String>,
@@ -104,6 +112,7 @@ impl Default for PartnerSettings {
             default_vat: None,
             user: None,
             password: None,
+            allow_from: Vec::new(),
             remote_user: None,
             remote_password: None,
             remote_token: None,
@@ -158,7 +167,13 @@ impl PartnerSettings {
                 }
             }
         }
-        ensure!(self.from.is_some() || self.to.is_some() || self.user.is_some(), "set `from`, `to` or `user`");
+        if self.allow_from.is_empty() {
+            ensure!(self.from.is_some() || self.to.is_some() || self.user.is_some(), "set `from`, `to` or `user`");
+        } else {
+            ensure!(self.format == formats::set_retail::KIND.name, "`allow_from` is only for the format set-retail");
+            // Together they would read as "both are required".
+            ensure!(self.user.is_none(), "set `user` or `allow_from`, not both");
+        }
         let has_password = self.password.as_ref().is_some_and(|password| !password.is_empty());
         ensure!(self.user.is_some() == has_password, "set both `user` and `password`, or neither");
         ensure!(self.remote_user.is_some() || self.remote_password.is_none(), "`remote_password` needs `remote_user`");

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::Write;
 use std::path::Path;
 
+use domain::receipt::ReceiptKind;
 use messages::v1::document::Document;
 use serde::Deserialize;
 use uuid::Uuid;
@@ -36,7 +37,7 @@ struct CommerceMl {
     prices_include_vat: Option<bool>,
     /// A full package of offers removes the items that it lacks. Not the default: 1C marks each portion as full.
     remove_missing: bool,
-    /// Write sales as orders, for configurations of 1C that load nothing else.
+    /// Write sales as orders, and no returns: the built-in exchange of 1C refuses a file that has anything else.
     sales_as_orders: bool,
 }
 
@@ -53,13 +54,20 @@ impl Default for CommerceMl {
     }
 }
 
+impl CommerceMl {
+    fn sends(&self, kind: ReceiptKind) -> bool {
+        kind == ReceiptKind::Sale || !self.sales_as_orders
+    }
+}
+
 impl Format for CommerceMl {
     fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
         read::catalogue(self, input, sink)
     }
 
     fn stream(&self, document: &Document) -> Option<&'static str> {
-        matches!(document, Document::ReceiptClosed(_)).then_some(STREAM)
+        let Document::ReceiptClosed(receipt) = document else { return None };
+        self.sends(receipt.kind).then_some(STREAM)
     }
 
     fn streams(&self) -> &'static [&'static str] {

@@ -37,6 +37,8 @@ const PROCESSED: &str = "@";
 
 /// VAT in per cent by a fiscal printer's tax number, from 1. Tax groups are usually numbered alike.
 const USUAL_RATES: [&str; 12] = ["0", "10", "20", "none", "10", "20", "5", "7", "5", "7", "22", "22"];
+/// 1C has its own fixed tax groups, and defines them only in a full upload.
+const RATES_OF_1C: [&str; 12] = ["20", "10", "none", "0", "18", "20", "5", "7", "5", "7", "22", "22"];
 /// The tax group of any other rate is this plus the rate in hundredths of a per cent.
 const OTHER_RATES_FROM: u32 = 10_000;
 
@@ -63,6 +65,9 @@ struct Frontol {
 enum Dialect {
     #[default]
     Frontol6,
+    /// For the ATOL driver of 1C, which takes a report for that of a single till.
+    #[serde(rename = "1c")]
+    OneC,
     /// The older layout that lsFusion reads.
     LsFusion,
 }
@@ -85,9 +90,10 @@ impl Frontol {
     }
 
     fn rate_of(&self, tax_group: u32) -> Option<VatRate> {
+        let usual = if self.dialect == Dialect::OneC { &RATES_OF_1C } else { &USUAL_RATES };
         self.tax_groups.get(&tax_group).copied().or_else(|| match tax_group.checked_sub(OTHER_RATES_FROM) {
             Some(hundredths) => (hundredths <= 10_000).then_some(VatRate::Percent { hundredths }),
-            None => USUAL_RATES.get(tax_group.checked_sub(1)? as usize)?.parse().ok(),
+            None => usual.get(tax_group.checked_sub(1)? as usize)?.parse().ok(),
         })
     }
 

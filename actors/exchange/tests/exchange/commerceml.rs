@@ -3,6 +3,7 @@
 mod site;
 
 use domain::quantity::Unit;
+use domain::receipt::ReceiptKind;
 use domain::vat::VatRate;
 use messages::v1::document::Document;
 use messages::v1::exchange::{ItemChange, Record};
@@ -169,4 +170,14 @@ fn goods_are_removed_only_when_marked_or_on_request() {
     assert!(!replaces(&full, false));
     assert!(!replaces(&full.replace("false", "true"), true));
     assert!(!replaces(&file("<ПакетПредложений СодержитТолькоИзменения='false'/>"), true));
+}
+
+#[test]
+fn orders_hold_nothing_on_which_the_built_in_exchange_of_1c_fails() {
+    let sent = dom::parse(&office::write("commerceml", json!({"sales_as_orders": true}), &trade::documents()));
+    let receipts = trade::receipts();
+    let sales = receipts.iter().filter(|receipt| receipt.kind == ReceiptKind::Sale);
+    assert_eq!(Vec::from_iter(sent.all("Документ").map(sums_of)), Vec::from_iter(sales.map(Sums::of)));
+    assert!(sent.descendants("Ставка").iter().all(|rate| rate.text.parse::<f64>().is_ok()));
+    assert!(sent.descendants("Склады").is_empty());
 }

@@ -110,6 +110,32 @@ fn the_lsfusion_dialect_has_its_sums_where_lsfusion_looks() {
 }
 
 #[test]
+fn the_1c_dialect_tells_tills_apart_by_document_numbers_and_has_no_voids() {
+    let file = office::write("frontol", json!({"dialect": "1c"}), &trade::documents());
+    assert_eq!(read_back(&file), expected());
+    let (all, mut opened) = (transactions(&file), BTreeSet::new());
+    for field in &all {
+        assert_ne!(field[4], "12");
+        assert!(field[4] != "42" || (opened.insert((&field[27], &field[6])) && matches!(&*field[13], "0" | "1")));
+    }
+    let sold = trade::receipts().into_iter().flat_map(|receipt| receipt.lines).filter(|line| !line.voided);
+    let rates: BTreeMap<_, _> = sold.map(|line| (line.vat_rate.to_string(), line.code.0)).collect();
+    for (rate, group) in [("20", "1"), ("10", "2"), ("none", "3"), ("0", "4")] {
+        assert!(all.iter().any(|field| field[4] == "14" && field[8] == rates[rate] && field[11] == group), "{rate}");
+    }
+}
+
+#[test]
+fn a_partial_upload_of_1c_has_its_tax_groups() {
+    for (group, rate) in [(1, "20"), (2, "10"), (3, "none"), (4, "0"), (7, "5"), (8, "7"), (11, "22")] {
+        let file = format!("##@@&&\n#\n$$$REPLACEQUANTITY\n// code;barcode\n7{}{group}\n", ";".repeat(22));
+        let found = office::read("frontol", json!({"dialect": "1c"}), file.as_bytes()).expect("read");
+        let [Record::Item(item)] = &found.records[..] else { panic!("{:?}", found.records) };
+        assert_eq!(item.vat, Some(rate.parse().expect("a rate")));
+    }
+}
+
+#[test]
 fn our_own_report_is_read_with_the_same_ids_sums_and_rates() {
     let found =
         office::read("frontol", json!({}), &office::write("frontol", json!({}), &trade::documents())).expect("read");

@@ -124,7 +124,22 @@ fn vendors_conventions_give_the_amounts_that_were_paid() {
     let discount = || "<Discount><Amount>1</Amount></Discount>".to_owned();
     let rounding = |way| format!("<Tender><Rounding RoundingDirection='{way}'>0.15</Rounding></Tender>");
     let change = "<TenderChange><TenderChange><Amount>40</Amount></TenderChange></TenderChange>".to_owned();
+    let with = |tender: String, more: &str| tender.replace("</Tender>", &format!("{more}</Tender>"));
+    let handed_back = || with(cash("-40"), "<TenderChange><Amount>-40</Amount></TenderChange>");
+    let cashback = || with(cash("50"), "<Cashback>40</Cashback>");
+    let voided = |line: String| format!("<VoidFlag>true</VoidFlag>{line}");
+    let reversal = || voided(sale("-1", "-10", ""));
+    let reward = |flag| {
+        let fields = "<RewardCategory>Monetary</RewardCategory><ExtendedRewardAmount>-1</ExtendedRewardAmount>";
+        format!("<LoyaltyReward {flag}='true'>{fields}</LoyaltyReward>")
+    };
     for (parts, [total, vat, discount]) in [
+        (vec![item(), cash("50"), handed_back()], [1000, 200, 0]),
+        (vec![item(), cashback()], [1000, 200, 0]),
+        (vec![item(), cashback(), handed_back()], [1000, 200, 0]),
+        (vec![item(), item(), item(), reversal(), reversal(), cash("10")], [1000, 200, 0]),
+        (vec![item(), voided(item()), reversal(), cash("10")], [1000, 200, 0]),
+        (vec![item(), reward("detailedData"), reward("summarizedActivity"), cash("9")], [900, 200, 100]),
         (vec![item(), cash("50"), change], [1000, 200, 0]),
         (vec![item(), cash("50"), cash("-40")], [1000, 200, 0]),
         (vec![item(), cash("9.85"), rounding("Down")], [985, 200, 15]),
@@ -141,6 +156,14 @@ fn vendors_conventions_give_the_amounts_that_were_paid() {
         assert_eq!(Sums::of(&receipt), Sums { total, vat, discount, paid: total }, "{parts:?}");
         assert_eq!(receipt.vat[0].rate, VatRate::percent(25));
     }
+}
+
+#[test]
+fn an_unknown_kind_of_line_is_named_once() {
+    let survey = || "<Survey><Answer>5</Answer></Survey>".to_owned();
+    let file = log(&[sale("1", "10", &tax("2")), survey(), survey(), cash("10")], "");
+    let (receipts, oddities) = read(json!({}), file.as_bytes());
+    assert!(matches!((&receipts[..], &oddities[..]), ([_], [(_, said)]) if said.starts_with("Survey is ignored")));
 }
 
 #[test]

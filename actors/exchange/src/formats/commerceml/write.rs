@@ -26,7 +26,10 @@ pub(super) fn documents(options: &CommerceMl, batch: &Batch, out: &mut dyn Write
     // Not the time of writing: a second export must be the same file.
     xml.attribute("ДатаФормирования", batch.newest.unwrap_or_default().format(DATE_TIME));
     for next in batch.documents() {
-        if let Document::ReceiptClosed(receipt) = next? {
+        // The batch may have been cut before the options changed.
+        if let Document::ReceiptClosed(receipt) = next?
+            && options.sends(receipt.kind)
+        {
             document(&mut xml, options, &receipt);
             xml.drain_to(out)?;
         }
@@ -50,14 +53,18 @@ fn document(xml: &mut Writer, options: &CommerceMl, receipt: &Receipt) {
     payments(xml, receipt, &number);
     xml.leaf("Время", at.format("%H:%M:%S"));
     let vat_on_top = is_vat_on_top(receipt);
-    taxes(xml, &receipt.vat, vat_on_top);
-    xml.open("Склады").open("Склад").leaf("Ид", store).leaf("Наименование", store).close().close();
+    taxes(xml, options, &receipt.vat, vat_on_top);
+    // In an order 1C takes it for a pick-up point, and fails without its address and contacts.
+    if !options.sales_as_orders {
+        xml.open("Склады").open("Склад").leaf("Ид", store).leaf("Наименование", store).close().close();
+    }
     let lines = receipt.lines.iter().filter(|line| !line.voided);
-    list(xml, ["Товары", "Товар"], lines, |xml, line| item(xml, line, vat_on_top));
+    list(xml, ["Товары", "Товар"], lines, |xml, line| item(xml, options, line, vat_on_top));
     let fiscal = receipt.fiscal.as_ref();
     properties(
         xml,
         [
+            ("Магазин", text(store).filter(|_| options.sales_as_orders)),
             ("Касса", text(till)),
             ("Смена", text(receipt.shift)),
             ("Операционный день", text(receipt.business_day)),
@@ -100,7 +107,7 @@ fn tender_name(kind: TenderKind) -> &'static str {
     }
 }
 
-fn item(xml: &mut Writer, line: &ReceiptLine, vat_on_top: bool) {
+fn item(xml: &mut Writer, options: &CommerceMl, line: &ReceiptLine, vat_on_top: bool) {
     xml.leaf("Ид", format!("{:.80}", id_of(&line.code.0))).leaf("Наименование", format!("{:.255}", line.name));
     let (code, full_name, international, name) = match line.unit {
         Unit::Piece => ("796", "Штука", "PCE", "шт"),
@@ -109,7 +116,7 @@ fn item(xml: &mut Writer, line: &ReceiptLine, vat_on_top: bool) {
     xml.open("БазоваяЕдиница").attribute("Код", code).attribute("НаименованиеПолное", full_name);
     xml.attribute("МеждународноеСокращение", international).text(name).close();
     xml.open("СтавкиНалогов").open("СтавкаНалога").leaf("Наименование", "НДС");
-    xml.leaf("Ставка", rate_name(line.vat_rate)).close().close();
+    xml.leaf("Ставка", rate_name(options, line.vat_rate)).close().close();
     let kind = if line.load { "Услуга" } else { "Товар" };
     // The schema allows two decimals in a price.
     let exact_price = text(line.unit_price).filter(|_| line.unit_price.exact().is_none());
@@ -124,7 +131,7 @@ fn item(xml: &mut Writer, line: &ReceiptLine, vat_on_top: bool) {
     );
     xml.leaf("ЦенаЗаЕдиницу", line.unit_price.rounded()).leaf("Количество", line.quantity);
     xml.leaf("Сумма", line.amount - if vat_on_top { line.vat } else { Money::ZERO });
-    taxes(xml, &[VatSum { rate: line.vat_rate, amount: line.vat }], vat_on_top);
+    taxes(xml, options, &[VatSum { rate: line.vat_rate, amount: line.vat }], vat_on_top);
     let parts = if line.off.is_empty() { &off::parts_of(line.discount, line.points) } else { &line.off };
     list(xml, ["Скидки", "Скидка"], parts, |xml, part| {
         let name = match part.by {
@@ -136,15 +143,20 @@ fn item(xml: &mut Writer, line: &ReceiptLine, vat_on_top: bool) {
     });
 }
 
-fn taxes(xml: &mut Writer, sums: &[VatSum], vat_on_top: bool) {
+fn taxes(xml: &mut Writer, options: &CommerceMl, sums: &[VatSum], vat_on_top: bool) {
     list(xml, ["Налоги", "Налог"], sums, |xml, vat| {
         xml.leaf("Наименование", "НДС").leaf("УчтеноВСумме", !vat_on_top);
-        xml.leaf("Сумма", vat.amount).leaf("Ставка", rate_name(vat.rate));
+        xml.leaf("Сумма", vat.amount).leaf("Ставка", rate_name(options, vat.rate));
     });
 }
 
-fn rate_name(rate: VatRate) -> String {
-    if rate == VatRate::None { "Без налога".to_owned() } else { rate.to_string() }
+fn rate_name(options: &CommerceMl, rate: VatRate) -> String {
+    match rate {
+        // In an order 1C needs a number, and without one it uses the rate of the line before.
+        VatRate::None if options.sales_as_orders => "0".to_owned(),
+        VatRate::None => "Без налога".to_owned(),
+        rate => rate.to_string(),
+    }
 }
 
 fn text(value: impl Display) -> Option<String> {

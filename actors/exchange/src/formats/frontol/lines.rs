@@ -43,10 +43,10 @@ impl<'a> Lines<'a> {
         Ok(line.0)
     }
 
-    /// The next line that is not empty.
+    /// The next line that is neither empty nor a comment.
     pub(super) fn next(&mut self) -> anyhow::Result<Option<Line>> {
         while let Some((text, has_break)) = self.read()? {
-            if text.is_empty() {
+            if text.is_empty() || text.starts_with("//") {
                 continue;
             }
             let ends: Vec<usize> = text.match_indices(';').map(|(at, _)| at).chain([text.len()]).collect();

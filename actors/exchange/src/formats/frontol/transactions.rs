@@ -39,6 +39,8 @@ const NUMBERS_PER_DOCUMENT: u128 = 10_000;
 /// Shifts and cash movements have no receipt numbers, so theirs lie above any receipt's.
 const SHIFT_DOCUMENTS_FROM: u64 = 1_000_000_000;
 const DOCUMENTS_PER_SHIFT: u64 = 1_000;
+/// In the dialects whose document numbers begin with the till's.
+const DOCUMENTS_PER_TILL: u64 = 10_000_000;
 
 /// Field 13.
 #[derive(Clone, Copy, PartialEq)]
@@ -75,7 +77,9 @@ pub(super) fn write(options: &Frontol, batch: &Batch, out: &mut dyn Write) -> an
                 let place = (&cash.store, cash.till, cash.shift, &cash.operator, cash.at);
                 report.begin(place, in_shift(cash.shift, number), operation);
                 let amount = report.decimal(cash.amount.abs());
-                [OPENED, kind, CLOSED].into_iter().try_for_each(|kind| report.line(kind, &[(12, &amount)]))?;
+                // 1C books no cash movements, but would confuse an opened one with a receipt of the same number.
+                let kinds: &[u32] = if options.dialect == Dialect::OneC { &[kind] } else { &[OPENED, kind, CLOSED] };
+                kinds.iter().try_for_each(|kind| report.line(*kind, &[(12, &amount)]))?;
             }
             (_, Document::ShiftClosed(close)) => {
                 let totals = &close.totals;
@@ -109,8 +113,11 @@ impl Report<'_> {
         if self.is_lsfusion() {
             // It reads 32-bit numbers, matches payments to lines by the document number alone, and keys cash
             // movements by their transaction numbers.
-            document = u64::from(till.0) % 200 * 10_000_000 + document % 10_000_000;
+            document = u64::from(till.0) % 200 * DOCUMENTS_PER_TILL + document % DOCUMENTS_PER_TILL;
             self.number = if self.is_return || operation == Operation::Sale { 0 } else { document.into() };
+        } else if self.options.dialect == Dialect::OneC {
+            // It ignores field 5, and loses the second of two receipts with the same number.
+            document = u64::from(till.0) * DOCUMENTS_PER_TILL + document % DOCUMENTS_PER_TILL;
         }
         let enterprise = self.options.enterprises.get(store.as_str());
         self.shared = vec![
@@ -141,7 +148,9 @@ impl Report<'_> {
         let (card, uid) = (receipt.customer.as_deref().unwrap_or_default(), receipt.uid.to_string());
         let summary = [(8, card), (11, &quantity), (12, &total), (16, &total), (20, &regular), (33, &uid)];
         self.line(OPENED, &summary)?;
-        receipt.lines.iter().try_for_each(|line| self.item(line))?;
+        // 1C would void the first line with the same item, price and quantity, whatever its discount.
+        let has_voids = self.options.dialect != Dialect::OneC;
+        receipt.lines.iter().filter(|line| has_voids || !line.voided).try_for_each(|line| self.item(line))?;
         if end == CLOSED {
             let change = (!receipt.change.is_zero()).then(|| (TenderKind::Cash, -receipt.change));
             for (tender, amount) in receipt.tenders.iter().map(|tender| (tender.tender, tender.amount)).chain(change) {

@@ -34,12 +34,17 @@ pub(super) struct Basket {
     reductions: Vec<Reduction>,
     tenders: Vec<Tender>,
     change: Money,
+    cashback: Money,
     /// Of the whole receipt.
     discount: Money,
     rounding: Money,
     taxes: Vec<VatSum>,
     has_line_taxes: bool,
     says_tax_on_top: bool,
+    /// The sender flags the line that was voided, and not only a negative line that reverses it.
+    flags_voided_lines: bool,
+    /// The lines and names of the parts that were not understood.
+    pub(super) ignored: Vec<(u64, String)>,
 }
 
 impl Basket {
@@ -64,6 +69,10 @@ impl Basket {
                 added.map_err(|why| anyhow::anyhow!("{} at line {}: {why}", part.name, part.line))?;
             }
         }
+        // Cashback may be stated again as cash that leaves the drawer.
+        if !basket.tenders.iter().any(|paid| paid.tender == TenderKind::Cash && paid.amount == -basket.cashback) {
+            basket.change += basket.cashback;
+        }
         Ok(basket)
     }
 
@@ -82,6 +91,14 @@ impl Basket {
             }
         };
         let comes_back = item.name.starts_with("Return") || count < Decimal::ZERO || amount.is_negative();
+        self.flags_voided_lines |= voided && !comes_back;
+        if voided && amount.is_negative() && item.name == "Sale" && !self.flags_voided_lines {
+            let is_reversed = |sold: &&mut ReceiptLine| !sold.voided && sold.code.0 == code && sold.amount == -amount;
+            if let Some(sold) = self.sold.iter_mut().rfind(is_reversed) {
+                sold.voided = true;
+                return Ok(());
+            }
+        }
         let off = discounts_of(item)?;
         let regular = (amount.abs() + off::sum(&off)).to_decimal().checked_div(count).unwrap_or_default();
         let price = number_at(item, "RegularSalesUnitPrice")?.unwrap_or(regular).abs().round_dp(3);
@@ -121,6 +138,12 @@ impl Basket {
         let amount = || anyhow::Ok(money_at(part, "Amount")?.unwrap_or_default().abs());
         match part.name.as_str() {
             "Discount" => self.discount += amount()?,
+            // NCR lists a promotion both item by item and as a summary.
+            "LoyaltyReward" if part.text_of("RewardCategory") == Some("Monetary") => {
+                if is_set(part, "summarizedActivity") {
+                    self.discount += money_at(part, "ExtendedRewardAmount")?.unwrap_or_default().abs();
+                }
+            }
             "Tax" => self.taxes.push(tax_of([part])?),
             "Rounding" if part.text.is_empty() => {}
             "Rounding" if part.attribute("RoundingDirection") == Some("Down") => self.rounding -= money(part)?.abs(),
@@ -131,13 +154,18 @@ impl Basket {
                 } else if part.child("TenderChange").is_none() {
                     self.change += amount()?;
                 }
-                self.change += money_at(part, "Cashback")?.unwrap_or_default().abs();
+                self.cashback += money_at(part, "Cashback")?.unwrap_or_default().abs();
+                // A negative tender that repeats its amount as change is that change.
+                let own = money_at(part, "Amount")?.filter(|own| part.name == "Tender" && own.is_negative());
+                let is_repeated =
+                    own.is_some() && own.map(Money::abs) == money_at(part, "TenderChange/Amount")?.map(Money::abs);
                 part.all("TenderChange")
+                    .filter(|_| !is_repeated)
                     .chain(part.all("Rounding"))
                     .try_for_each(|inner| self.add_other(inner, sink))?;
             }
             "Voids" => {}
-            other if !part.children.is_empty() => sink.oddity(part.line, format!("{} is ignored", excerpt(other))),
+            other if !part.children.is_empty() => self.ignored.push((part.line, excerpt(other))),
             _ => {}
         }
         Ok(())

@@ -17,6 +17,8 @@ use crate::foreign;
 use crate::format::Sink;
 use crate::xml::{Element, Reader};
 
+/// Past this many different names, further ones may be reported again.
+const IGNORED_MAX: usize = 100;
 const DAYS: [&str; 2] = ["BusinessDayDate/Date", "BusinessDayDate"];
 /// The best source of a receipt's time comes first.
 const TIMES: [&str; 5] =
@@ -27,7 +29,12 @@ pub(super) fn log(options: &PosLog, input: File, sink: &mut dyn Sink) -> anyhow:
     if let Some(root) = xml.next_start()?.filter(|root| root.name != "POSLog") {
         bail!(Oddity::new(root.line, format!("not a POSLog: the root element is <{}>", excerpt(&root.name))));
     }
-    let mut reading = Reading { sink, currency: options.currency.clone(), offset_minutes: options.utc_offset_minutes };
+    let mut reading = Reading {
+        sink,
+        currency: options.currency.clone(),
+        offset_minutes: options.utc_offset_minutes,
+        ignored: Vec::new(),
+    };
     let mut others = None;
     while let Some(transaction) = xml.next_named(&["Transaction"])? {
         // Version 2 has its lines directly in the transaction.
@@ -51,6 +58,8 @@ struct Reading<'a> {
     /// From the options, or else the first that the file names.
     currency: Option<Currency>,
     offset_minutes: i16,
+    /// Each is reported once, so that they do not crowd skipped receipts out of the journal.
+    ignored: Vec<String>,
 }
 
 impl Reading<'_> {
@@ -67,7 +76,14 @@ impl Reading<'_> {
         self.check_currency(transaction)?;
         let workstation = first_text(transaction, &["WorkstationID", "TillID"]).context("it has no WorkstationID")?;
         let heading = self.heading(transaction, body)?;
-        let receipts = Basket::read(body, self.sink)?.into_receipts(&heading, body, cancelled, self.sink)?;
+        let mut basket = Basket::read(body, self.sink)?;
+        for (line, name) in basket.ignored.drain(..) {
+            if !self.ignored.contains(&name) {
+                self.sink.oddity(line, format!("{name} is ignored, here and below"));
+                self.ignored.extend((self.ignored.len() < IGNORED_MAX).then_some(name));
+            }
+        }
+        let receipts = basket.into_receipts(&heading, body, cancelled, self.sink)?;
         let foreign = |receipt| ForeignReceipt { workstation: workstation.to_owned(), cancelled, receipt };
         Ok(receipts.into_iter().map(|receipt| Record::Receipt(Box::new(foreign(receipt)))).collect())
     }

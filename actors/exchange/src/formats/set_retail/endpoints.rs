@@ -57,8 +57,12 @@ fn operations(role: Role) -> Vec<Operation> {
             vec![of(operation.to_owned(), &input[..1], output), of(format!("{operation}WithTi"), &input, output)]
         }
         Role::Feedback => {
-            const PACKAGE: &[Field] =
-                &[Value("description", "string"), Attribute("ti", "string"), Attribute("status", "int")];
+            const PACKAGE: &[Field] = &[
+                Value("description", "string"),
+                Attribute("ti", "string"),
+                Attribute("status", "int"),
+                Attribute("status-message", "string"),
+            ];
             const STATUS: Field = Group("xmlGetstatus", &[Group("import", PACKAGE)]);
             vec![of("getPackageStatus".to_owned(), &[STATUS], STATUS)]
         }
@@ -72,7 +76,9 @@ fn operations(role: Role) -> Vec<Operation> {
                 [("OperDay", &params[..1]), ("Params", &params[..]), ("Period", &period[..])]
                     .map(|(by, input)| of(format!("get{title}By{by}"), input, file))
             };
-            REPORTS.into_iter().flat_map(pulls).collect()
+            let [_, by_params, _] = pulls(PURCHASES);
+            let full = Operation { name: "getFullPurchasesByParams".to_owned(), ..by_params };
+            REPORTS.into_iter().flat_map(pulls).chain([full]).collect()
         }
     }
 }
@@ -146,6 +152,10 @@ async fn feedback(partner: &Partner, call: &Element, mut xml: Writer) -> Result<
         Some(State::Failed) | None => STATUS_ERROR,
     };
     xml.open("xmlGetstatus").open("import").attribute("ti", id).attribute("status", status);
+    if status == STATUS_DONE {
+        // Some clients wait for this word instead of the number.
+        xml.attribute("status-message", "correct");
+    }
     xml.open("description").text(entry.as_ref().map_or("unknown package", |entry| &entry.answer));
     for (line, reason) in entry.iter().flat_map(|entry| &entry.oddities) {
         xml.text(format!("\nline {line}: {reason}"));

@@ -55,7 +55,9 @@ impl Erp {
         let fields = format!("<xmlGetstatus><import ti='{id}'/></xmlGetstatus>");
         for _ in 0..3000 {
             let answer = self.call("SET/FeedbackWS", "getPackageStatus", &fields).await;
-            match text(answer.child("xmlGetstatus/import").expect("a package"), "status") {
+            let package = answer.child("xmlGetstatus/import").expect("a package");
+            match text(package, "status") {
+                "3" if text(package, "status-message") != "correct" => panic!("{package:?}"),
                 "2" => tokio::time::sleep(Duration::from_millis(10)).await,
                 status => return status.to_owned(),
             }
@@ -103,6 +105,24 @@ async fn bad_calls_get_a_reason_and_change_nothing() {
 }
 
 #[actix::test]
+async fn only_a_listed_address_may_call_without_a_password() {
+    for (listed, (header, value), status) in [
+        ("127.0.0.1", ("SOAPAction", ""), 200),
+        ("::ffff:127.0.0.1", ("SOAPAction", ""), 200),
+        ("192.0.2.7", ("X-Forwarded-For", "192.0.2.7"), 401),
+        ("127.0.0.1", ("Origin", "null"), 401),
+    ] {
+        let office = Office::new(json!({ "format": FORMAT, "allow_from": [listed] })).await;
+        let (client, url) = (reqwest::Client::new(), office.serve());
+        let call = client.post(format!("{url}/SET-ERPIntegration/{GOODS}")).header(header, value);
+        let answer = call.body(envelope("getGoodsCatalog", &goods(ONE_PRICE))).send().await.expect("an answer");
+        assert_eq!((answer.status().as_u16(), office.imported().len()), (status, usize::from(status == 200)));
+        let other_format = client.get(format!("{url}/exchange/commerceml?mode=checkauth"));
+        assert_eq!(other_format.send().await.expect("an answer").status(), 401);
+    }
+}
+
+#[actix::test]
 async fn a_pull_returns_only_what_was_asked_for() {
     let erp = Erp::new().await;
     erp.office.record(&trade::documents()).await;
@@ -115,6 +135,7 @@ async fn a_pull_returns_only_what_was_asked_for() {
         ("getPurchasesByParams", day("<shopNumber>7</shopNumber>"), 16),
         ("getPurchasesByParams", day("<shopNumber>12</shopNumber><cashNumber>1</cashNumber>"), 17),
         ("getPurchasesByParams", day("<shiftNumber>1</shiftNumber><purchaseNumber>2</purchaseNumber>"), 3),
+        ("getFullPurchasesByParams", day("<shopNumber>7</shopNumber>"), 16),
         ("getZReportsByParams", day("<shiftNumber>2</shiftNumber>"), 0),
         ("getWithdrawalsByPeriod", between("", ""), 6),
         ("getPurchasesByPeriod", between("T09:00:00", "T09:10:00"), 3),
@@ -163,4 +184,18 @@ async fn a_push_is_repeated_unchanged_until_the_erp_returns_true() {
         "processZReportsWithTI 3",
     ];
     assert_eq!(accepted.collect::<Vec<_>>(), expected);
+}
+
+#[test]
+fn a_list_of_addresses_that_could_be_misread_is_refused() {
+    let listed = json!({ "format": FORMAT, "allow_from": ["::1"] });
+    for (partners, reason) in [
+        (json!({ "a": listed, "b": listed }), "both have ::1"),
+        (json!({ "a": { "format": "commerceml", "allow_from": ["::1"] } }), "only for the format set-retail"),
+        (json!({ "a": { "format": FORMAT, "allow_from": ["::1"], "user": "a", "password": "b" } }), "not both"),
+        (json!({ "a": { "format": FORMAT, "allow_from": ["192.0.2.0/24"] } }), "IP address"),
+    ] {
+        let error = serde_json::from_value::<exchange::settings::Settings>(partners).map(drop).expect_err(reason);
+        assert!(error.to_string().contains(reason), "{error}");
+    }
 }
