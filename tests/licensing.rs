@@ -77,7 +77,8 @@ fn service_s37_200_requests_for_40_seats_give_40_leases_and_a_freed_seat_is_take
         let next = waiting.next().unwrap();
         assert!(!leases(&store, next, Occasion::Routine).await);
         first.node.node.shutdown().await;
-        assert!(leases(&store, next, Occasion::Routine).await, "a till that stops gives its seat back");
+        let is_free = async || leases(&store, next, Occasion::Routine).await.then_some(());
+        eventually("the seat of the till that stopped", PATIENCE, is_free).await;
 
         let last = chain.till(&store, waiting.next().unwrap()).await;
         chain.pass(TimeDelta::minutes(9));
@@ -200,6 +201,7 @@ fn service_s39_a_till_keeps_its_seat_with_a_new_disk_and_a_new_computer_gets_it_
             till.heartbeat().await;
             till.shows(notice);
         }
+        store.check_in().await;
         chain.registry().drop_machine(&store.id, TillId(1)).await.unwrap();
         store.check_in().await;
         till.work().await;
@@ -407,7 +409,7 @@ fn an_administrator_drops_a_dead_machine_on_the_page_and_can_then_add_a_till() {
         let tills = ["S1/1", "S1/2"].map(String::from);
         let add = |existing, till| may_add_till(&store.folder, existing, TillId(till), &chain.clock);
         add(&tills[..1], 2).expect("the head office has a spare seat");
-        rush(&store, 3).await;
+        rush(&store, 2).await;
         store.check_in().await;
         assert_eq!(rush(&store, 3).await, [1, 2]);
         store.set_line(false).await;

@@ -9,7 +9,7 @@ use messages::v1::view::{ApprovalShown, TillMode, TillView};
 use store_node::tui::texts::{Language, Texts};
 
 use super::fixture::{Fingers, empty, refused_by};
-use super::frames::{check, text};
+use super::frames::{check, pressed, text};
 
 fn closed(reason: Reason, next_shift: NextShift, days_left: Option<u32>) -> TillView {
     let notice = LicenceNotice { reason: reason.name().into(), code: reason.code().into(), days_left, next_shift };
@@ -30,8 +30,14 @@ fn every_banner_has_its_reason_and_fits_the_smallest_window() {
                 assert!(frame.contains(&format!("{why} ({})", reason.code())), "{frame}");
             }
         }
-        let frame = text(&Fingers::on(TillView { returns_only: true, ..empty() }), language);
-        assert!(frame.contains(&texts.say("banner-reopen")), "{frame}");
+        for (view, banner) in [
+            (empty(), "banner-reopen"),
+            (closed(Expired, NextShift::Opens, Some(9)), "banner-reopen"),
+            (closed(NoSeat, NextShift::Refused, None), "banner-returns-only"),
+        ] {
+            let frame = text(&Fingers::on(TillView { returns_only: true, ..view }), language);
+            assert!(frame.contains(&texts.say(banner)), "{frame}");
+        }
     }
 }
 
@@ -40,7 +46,7 @@ async fn a_shift_is_confirmed_by_a_supervisor_or_refused() {
     let approval = Some(Box::new(ApprovalShown { asked: Asked::ShiftInGrace, limit: None, item: None, amount: None }));
     let asks = Some(Ask::Approval { right: "approve".into() });
     let view = TillView { asks, approval, ..closed(Reason::Expired, NextShift::NeedsSupervisor, Some(6)) };
-    check("licence_confirm", &Fingers::on(view));
+    check("licence_confirm", &pressed(view, "1").await);
 
     let mut fingers = Fingers::on(closed(Reason::NoSeat, NextShift::Refused, None));
     let refusal = refused_by(Refusal::NotLicensed(Reason::NoSeat.code().into()));

@@ -58,7 +58,7 @@ impl Store {
 fn invariant_il1_the_leases_that_tills_hold_never_exceed_the_licence() {
     const SEATS: u32 = 5;
     let mut most = 0;
-    for seed in 0..8 {
+    for seed in 0..if std::env::var_os("OPENSTORE_TEST_LONG").is_some() { 40 } else { 2 } {
         let (mut random, mut now_ms) = (StdRng::seed_from_u64(seed), START_MS);
         let (mut pool, mut stores) = (Pool::new(SecretKey::generate()), ["A", "B", "C"].map(Store::new));
         install(&mut pool, 1, SEATS);

@@ -139,7 +139,8 @@ pub(super) fn prompt(screen: &Screen, view: &TillView, stage: Stage, texts: &Tex
 pub(super) fn banner(view: &TillView, texts: &Texts) -> Option<String> {
     let Some(notice) = &view.licence else { return view.returns_only.then(|| texts.say("banner-reopen")) };
     let effect = match (notice.next_shift, notice.days_left) {
-        _ if view.returns_only => texts.say("banner-returns-only"),
+        (NextShift::Refused, _) if view.returns_only => texts.say("banner-returns-only"),
+        _ if view.returns_only => return Some(texts.say("banner-reopen")),
         (NextShift::Refused, _) => texts.say("banner-refused"),
         (_, Some(days)) => texts.say_with("banner-days", [("n", days.into())]),
         (_, None) => texts.say("banner-unlicensed"),
