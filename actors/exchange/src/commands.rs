@@ -28,6 +28,11 @@ pub trait Node: Args + 'static {
     /// With `create` the database need not exist yet.
     fn open(&self, create: bool) -> impl Future<Output = anyhow::Result<Opened>>;
 
+    /// For an export, which can also read a backup or the database of an earlier version.
+    fn open_to_read(&self) -> impl Future<Output = anyhow::Result<Opened>> {
+        self.open(false)
+    }
+
     fn intake(&self, opened: &Opened) -> impl Future<Output = anyhow::Result<Arc<dyn Intake>>>;
 }
 
@@ -69,7 +74,10 @@ enum Verb {
 impl<N: Node> Run for ExchangeCommand<N> {
     async fn run(self) -> anyhow::Result<ExitCode> {
         let ExchangeCommand::Exchange(Arguments { node, verb }) = self;
-        let opened = node.open(matches!(verb, Verb::Import(_))).await?;
+        let opened = match verb {
+            Verb::Export(_) => node.open_to_read().await?,
+            _ => node.open(matches!(verb, Verb::Import(_))).await?,
+        };
         match verb {
             Verb::Export(export) => export.run(&opened).await,
             Verb::Import(import) => import.run(&opened, &*node.intake(&opened).await?).await,

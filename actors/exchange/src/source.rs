@@ -39,15 +39,19 @@ pub(crate) async fn tills(
     settings: &PartnerSettings,
     partner: Option<&str>,
 ) -> anyhow::Result<VecDeque<Till>> {
-    const CHANGED: &str = "SELECT t.* FROM (SELECT s.store, s.till, s.last_sequence, s.shift, s.shift_open, \
+    const ALL: &str = "SELECT t.* FROM (SELECT s.store, s.till, s.last_sequence, s.shift, s.shift_open, \
         COALESCE(p.parked, 0) AS parked, COALESCE(h.sequence, s.last_sequence) - COALESCE(p.parked, 0) AS version \
         FROM till_state s LEFT JOIN origin_head h ON h.store = s.store AND h.till = s.till \
         LEFT JOIN (SELECT store, till, COUNT(*) AS parked FROM parked GROUP BY store, till) p \
-        ON p.store = s.store AND p.till = s.till) t \
-        LEFT JOIN exchange_cursor c ON c.partner = $1 AND c.store = t.store AND c.till = t.till \
+        ON p.store = s.store AND p.till = s.till) t";
+    const CHANGED: &str = "LEFT JOIN exchange_cursor c ON c.partner = $1 AND c.store = t.store AND c.till = t.till \
         WHERE c.version IS NULL OR c.version <> t.version";
-    let changed = sql(reader, CHANGED, [partner.unwrap_or_default().into()]);
-    let mut tills = Till::find_by_statement(changed).all(reader).await?;
+    let query = match partner {
+        Some(partner) => sql(reader, &format!("{ALL} {CHANGED}"), [partner.into()]),
+        // The database of an earlier version has no cursors.
+        None => sql(reader, ALL, []),
+    };
+    let mut tills = Till::find_by_statement(query).all(reader).await?;
     tills.retain(|till| {
         settings.has_store(&till.store) && (settings.foreign || till.till < FIRST_FOREIGN_TILL.0.into())
     });
