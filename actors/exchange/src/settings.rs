@@ -58,7 +58,7 @@ impl TryFrom<BTreeMap<String, PartnerSettings>> for Settings {
 
 /// Described for operators in `deploy/EXCHANGE.md`. Not `Debug`, because it holds passwords.
 #[derive(Clone, Deserialize)]
-#[serde(default, deny_unknown_fields)]
+#[serde(default, deny_unknown_fields, expecting = "a table [exchange.NAME]")]
 pub struct PartnerSettings {
     pub format: String,
     pub options: Options,
@@ -157,7 +157,16 @@ impl PartnerSettings {
         let schemes = formats::make(&self.format, self.options.clone())?.schemes();
         for address in self.from.iter().chain(&self.to) {
             match address {
-                Address::Folder(folder) => ensure!(folder != Path::new(""), "`from` and `to` cannot be empty"),
+                Address::Folder(folder) => {
+                    ensure!(folder != Path::new(""), "`from` and `to` cannot be empty");
+                    // These would be created as local folders, where no partner looks.
+                    let first = folder.iter().next().unwrap_or_default().to_string_lossy();
+                    ensure!(
+                        !first.starts_with('~') && !first.contains([':', '\\']),
+                        "`from` and `to` take the path of a mounted folder, without ~, or an address that begins with {}",
+                        schemes.join(" or ")
+                    );
+                }
                 Address::Url(url) => {
                     let is_known = schemes.iter().any(|scheme| url.starts_with(scheme));
                     ensure!(is_known, "the address {address} must begin with {}", schemes.join(" or "));
@@ -212,7 +221,11 @@ impl fmt::Display for Address {
         match self {
             Address::Folder(folder) => folder.display().fmt(f),
             Address::Url(url) => {
-                let url = url.split('?').next().unwrap_or_default();
+                let (url, query) = url.split_once('?').unwrap_or((url, ""));
+                // The question mark may be part of a password.
+                if query.contains('@') {
+                    return write!(f, "{}://…", url.split(':').next().unwrap_or_default());
+                }
                 match url.split_once("://").zip(url.rsplit_once('@')) {
                     Some(((scheme, _), (_, place))) => write!(f, "{scheme}://{place}"),
                     None => f.write_str(url),
