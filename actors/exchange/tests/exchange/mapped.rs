@@ -105,6 +105,13 @@ fn json_objects_come_in_by_paths_and_only_from_a_whole_file() {
 }
 
 #[test]
+fn json_names_the_keys_that_it_skips_or_misses() {
+    let file = br#"[{"code": 1, "Price": 5}, {"code": 2, "Price": 6, "title": "Tea"}]"#;
+    let found = office::read("json", json!({"import": {"vat": "tax.rate", "name": "title"}}), file).expect("read");
+    assert_oddities(&found.oddities, &[(1, "Price"), (1, "tax.rate")]);
+}
+
+#[test]
 fn a_mistake_in_a_mapping_is_refused_by_name() {
     for options in [json!({"import": {"cost": "A"}}), json!({"export": {"lines": ["A=cost"]}}), json!({"cost": 1})] {
         assert!(office::read("json", options, b"[]").is_err_and(|error| format!("{error:#}").contains("cost")));

@@ -36,7 +36,17 @@ impl Format for Json {
         let position = Position { line: 1.into(), bytes_left: OBJECT_BYTES_MAX.into() };
         let mut parser = serde_json::Deserializer::from_reader(Metered(sheets::text::stream(input)?, &position));
         let mut sink_error = None;
+        let (mut is_first, mut missing) = (true, mapping.import.clone());
         let mut take = |line, object: Value| {
+            if std::mem::take(&mut is_first) {
+                let paths: Vec<_> = mapping.records.fields().into_iter().map(|field| mapping.source(field)).collect();
+                for (key, _) in object.as_object().into_iter().flatten() {
+                    if !paths.iter().any(|path| path == key || path.split('.').next() == Some(key)) {
+                        sink.oddity(line, format!("the key \"{}\" is not mapped; skipped", sheets::excerpt(key)));
+                    }
+                }
+            }
+            missing.retain(|_, path| find(&object, path).is_ok_and(|text| text.is_empty()));
             let cell = |field: &str| find(&object, mapping.source(field));
             let cells = Cells { cell: &cell, decimals: None, dates: DateOrder::Unknown };
             sink_error = mapping.records.read(&cells, line, sink).err();
@@ -47,6 +57,9 @@ impl Format for Json {
         let found = found.and_then(|found| parser.end().map(|()| found));
         let found = found.map_err(|error| Oddity::new(position.line.get(), sheets::excerpt(&error.to_string())))?;
         ensure!(found, Oddity::new(1, format!("the file has no list at \"{path}\": set the option path")));
+        for (field, path) in missing.iter().filter(|_| !is_first) {
+            sink.oddity(1, format!("no object has a value at \"{path}\"; {field} stays unchanged"));
+        }
         Ok(())
     }
 
