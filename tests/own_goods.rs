@@ -4,7 +4,9 @@ use std::io::Write;
 use std::path::Path;
 use std::time::Duration;
 
+use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::ids::{ItemCode, StoreId, TillId};
+use domain::quantity::Quantity;
 use exchange::partner::Exchange;
 use runtime::clock::Clock;
 use sea_orm::ConnectionTrait;
@@ -16,6 +18,7 @@ use crate::sandbox::{FIXTURE, eventually, in_system, labels_known, parse};
 struct Shop {
     runner: Runner,
     store: StoreId,
+    scale: LabelScaleHandle,
 }
 
 impl Shop {
@@ -28,9 +31,12 @@ impl Shop {
         let mut options = ChainOptions::new(data.to_owned(), Clock::by_hand(parse(FIXTURE)[0].at));
         options.sections.insert("S1".to_owned(), sections);
         options.devices_remember = true;
-        let (mut chain, store) = (Chain::start(options).await.unwrap(), StoreId::new("S1").unwrap());
+        let store = StoreId::new("S1").unwrap();
+        let scale = LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, LabelScaleSettings::default());
+        options.scales.insert(store.clone(), vec![crate::scenarios::scales::scale(1, &scale)]);
+        let mut chain = Chain::start(options).await.unwrap();
         chain.ensure_till(&store, TillId(1)).await.unwrap();
-        Shop { runner: Runner::new(chain, false), store }
+        Shop { runner: Runner::new(chain, false), store, scale }
     }
 
     async fn run(&mut self, script: &str) {
@@ -103,6 +109,26 @@ fn a_store_takes_over_its_items_and_hands_them_back() {
         shop.run(r#"{"do":"item","code":"PIE","name":"Pie","price":"35.00","vat":"10"}"#).await;
         shop.runner.chain().remove_item(ItemCode("BREAD".to_owned())).await.unwrap();
         shop.till_has(["99.00", "", "35.00"]).await;
+        shop.stop().await;
+    });
+}
+
+#[test]
+fn tomorrows_prices_reach_till_and_scale_tomorrow() {
+    let folder = tempfile::tempdir().unwrap();
+    in_system(async {
+        let mut shop = Shop::start(folder.path(), "store").await;
+        shop.run(FIXTURE.lines().find(|line| line.contains("barcode_rule")).unwrap()).await;
+        let pie = format!("PIE;;Pie;;30.00;;;1{}7", ";".repeat(17));
+        let answer = shop.import(&format!("$$$ADDQUANTITY\n{pie}\n$$$ADDPRICES\nPIE;;;35;02.06.2026;0:00:00")).await;
+        assert!(answer.contains("1 new, 1 with scheduled prices"), "{answer}");
+        for (now, price) in [("2026-06-01T23:59:59+03:00", "30.00"), ("2026-06-02T00:00:00+03:00", "35.00")] {
+            shop.runner.chain().clock().set(now.parse().unwrap());
+            shop.till_has(["", "", price]).await;
+            let label =
+                async || shop.scale.weigh(7, Quantity::ONE).into_iter().find(|label| label.sum.to_string() == price);
+            eventually(&format!("a label for {price}"), Duration::from_secs(60), label).await;
+        }
         shop.stop().await;
     });
 }

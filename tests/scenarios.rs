@@ -11,5 +11,5 @@ mod payment;
 mod postgres;
 mod returns;
 mod sale;
-mod scales;
+pub(crate) mod scales;
 mod shifts;

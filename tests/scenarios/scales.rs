@@ -26,7 +26,7 @@ const PRICES: u32 = 200;
 const SCALES: usize = 5;
 const TILLS: u32 = 3;
 
-fn scale(number: usize, device: &LabelScaleHandle) -> ScaleSettings {
+pub(crate) fn scale(number: usize, device: &LabelScaleHandle) -> ScaleSettings {
     ScaleSettings {
         name: format!("scale-{number}"),
         department: String::new(),

@@ -28,5 +28,6 @@ pub mod publisher;
 pub mod requests;
 mod rows;
 mod rules;
+mod schedule;
 pub mod sections;
 pub mod tree;

@@ -20,6 +20,7 @@ use tokio::sync::Mutex;
 
 use crate::browse::Scan;
 use crate::rows;
+use crate::schedule::SCHEDULES;
 
 /// The head office's items, with its versions.
 const MIRROR: &str = "head_office_items";
@@ -137,6 +138,8 @@ impl StoreDatasets {
             let others = page.into_iter().map(|row| row.key).filter(|key| !known.contains_key(key));
             self.write(Vec::new(), others.collect()).await?;
         }
+        let schedules = format!("DELETE FROM dataset_row WHERE dataset = '{SCHEDULES}'");
+        self.database.writer.execute_unprepared(&schedules).await?;
         dataset_head::Entity::delete_by_id(DIVERGED.to_owned()).exec(&self.database.writer).await.map(drop)
     }
 }

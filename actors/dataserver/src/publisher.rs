@@ -5,6 +5,7 @@
 //! import; importing the file again publishes only the rest.
 
 mod blocks;
+pub(crate) mod due;
 pub mod edits;
 pub(crate) mod imports;
 pub(crate) mod operators;

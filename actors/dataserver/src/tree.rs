@@ -1,10 +1,13 @@
 //! The child of a server's tree that publishes what the tills must know.
 
+use std::cell::Cell;
 use std::sync::Arc;
+use std::time::Duration;
 
 use link::bell::Bell;
 use migrations::database::Database;
 use program::feature::Host;
+use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
 use runtime::spec::{ChildSpec, Overflow, Strategy};
@@ -13,11 +16,13 @@ use web::site::Pages;
 
 use crate::import::records::Importer;
 use crate::pages::{Catalogue, Changes, pages};
-use crate::publisher::{CataloguePublisher, PublisherPorts};
+use crate::publisher::{CataloguePublisher, PublisherPorts, due};
 use crate::requests::ImportView;
 
 /// Requests of people and machines that may wait for the publisher; others are told that it is busy.
 const MAILBOX: usize = 64;
+/// How late a scheduled price may be published.
+const PRICES_EVERY: Duration = Duration::from_secs(1);
 
 /// Add the publisher, and return the catalogue's pages. `published` tells other processes about a new dataset version;
 /// `stores` lists the codes of the chain's stores.
@@ -37,12 +42,20 @@ pub fn publisher(
     clock: &Clock,
     bell: Arc<dyn Fn() + Send + Sync>,
 ) -> (ChildRef<CataloguePublisher>, watch::Receiver<ImportView>) {
-    let Importer { publisher, ports, .. } = importer(tree, database, clock, bell);
+    let Importer { publisher, ports, .. } = add_publisher(tree, database, clock, bell);
     (publisher, ports.imports.subscribe())
 }
 
-/// Add the publisher alone, for partners' files.
+/// Add the publisher for partners' files, and the chore that publishes their prices when they are due.
 pub fn importer(tree: &mut Tree, database: &Database, clock: &Clock, bell: Arc<dyn Fn() + Send + Sync>) -> Importer {
+    let importer = add_publisher(tree, database, clock, bell);
+    let (own, idle) = (importer.clone(), Cell::default());
+    let publish = async move || due::publish(&own, &idle).await;
+    tree.child(Chore::spec("catalogue/prices", Duration::ZERO, PRICES_EVERY, publish));
+    importer
+}
+
+fn add_publisher(tree: &mut Tree, database: &Database, clock: &Clock, bell: Arc<dyn Fn() + Send + Sync>) -> Importer {
     let imports = watch::Sender::default();
     let ports = PublisherPorts { database: database.clone(), clock: clock.clone(), bell, imports };
     let own = ports.clone();
@@ -54,6 +67,6 @@ pub fn importer(tree: &mut Tree, database: &Database, clock: &Clock, bell: Arc<d
 /// Start a publisher for a command. A node that runs on the same database notices its changes within seconds.
 pub async fn start_importer(database: &Database) -> Importer {
     let mut tree = Tree::new("import");
-    let importer = importer(&mut tree, database, &Clock::system(), Arc::new(|| ()));
+    let importer = add_publisher(&mut tree, database, &Clock::system(), Arc::new(|| ()));
     Importer { _node: Some(tree.start().await), ..importer }
 }

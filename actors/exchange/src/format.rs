@@ -42,7 +42,7 @@ pub trait Sink {
     /// Something was skipped or assumed.
     fn oddity(&mut self, line: u64, reason: String);
 
-    /// The node's local time when the import began, for prices that carry dates.
+    /// The node's local time when the import began, for cards and discount limits that expire.
     fn now(&self) -> NaiveDateTime;
 }
 

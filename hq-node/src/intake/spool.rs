@@ -31,6 +31,7 @@ impl Kind {
             | Record::RemoveItem { .. }
             | Record::RemoveVariants { .. }
             | Record::RemoveBarcode { .. }
+            | Record::CancelFuturePrices
             | Record::ReplaceItems
             | Record::ReplaceBarcodes => Kind::Items,
         }

@@ -84,6 +84,7 @@ pub(crate) async fn check(check: Check<'_>, mut sheet: Sheet) -> Result<(), Publ
         }
         view.change(line, &number, old.as_ref(), &new);
         edits.push(Edit {
+            is_schedule: false,
             key: number,
             before: old.map(|old| to_body(&old).into()),
             after: Some(to_body(&new).into()),

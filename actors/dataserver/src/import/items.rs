@@ -267,7 +267,8 @@ impl Comparison<'_> {
         }
         self.has_new_keys |= old.as_ref().is_none_or(|old| (&old.barcodes, old.plu) != (&item.barcodes, item.plu));
         view.change(draft.line, code, old.as_ref(), &item);
-        Ok(Some(Edit { key: draft.code, before: before.map(Into::into), after: Some(to_body(&item).into()) }))
+        let (before, after) = (before.map(Into::into), Some(to_body(&item).into()));
+        Ok(Some(Edit { key: draft.code, before, after, is_schedule: false }))
     }
 
     fn index(&mut self, item: &Item, wanted: impl Fn(&Index, &str) -> bool) -> Result<(), PublishError> {

@@ -17,6 +17,9 @@ pub(crate) struct Edit {
     pub(crate) key: String,
     pub(crate) before: Option<Bytes>,
     pub(crate) after: Option<Bytes>,
+    /// The row is not the item but its price schedule.
+    #[serde(default)]
+    pub(crate) is_schedule: bool,
 }
 
 #[derive(Debug)]

@@ -4,7 +4,7 @@
 //! Unlike a person's import it skips what is wrong and goes on, and it leaves a waiting preview alone.
 
 mod cashiers;
-mod change;
+pub(crate) mod change;
 mod goods;
 mod removals;
 mod stage;
@@ -22,6 +22,9 @@ use super::plan::Plan;
 use crate::publisher::imports::apply_plan;
 use crate::publisher::{CataloguePublisher, PublisherPorts};
 use crate::requests::{ImportView, PublishError, Subject};
+
+/// A dataset that no link carries: items that lack a name or a price.
+pub(crate) const WAITING: &str = "waiting_items";
 
 /// How a file is taken in.
 #[derive(Clone, Debug)]
@@ -54,7 +57,7 @@ impl Importer {
         anyhow::ensure!(options.preview || !shown.phase.is_running(), PublishError::Busy(shown.name));
         let mut plan = Plan::new(&options.scratch, datasets::version(&database.reader, subject.dataset()).await?)?;
         let counts = match subject {
-            Subject::Items => goods::plan(database, feed, options, &mut plan).await?,
+            Subject::Items => goods::plan(&self.ports, feed, options, &mut plan).await?,
             Subject::Cashiers => cashiers::plan(&database.reader, feed, &mut plan).await?,
         };
         if options.preview {

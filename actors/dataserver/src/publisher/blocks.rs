@@ -19,6 +19,7 @@ use crate::invalid::Invalid;
 use crate::items::PutItem;
 use crate::requests::{PublishError, Published};
 use crate::rows::{self, Row, Written};
+use crate::schedule::SCHEDULES;
 
 pub(super) enum Direction {
     /// The edits as the plan holds them, and the dataset version at which they need no merge.
@@ -30,9 +31,17 @@ pub(super) enum Direction {
 }
 
 pub(super) struct Block {
-    pub(super) id: BlockId,
-    pub(super) edits: Vec<Edit>,
-    pub(super) direction: Direction,
+    id: BlockId,
+    edits: Vec<Edit>,
+    schedules: Vec<Edit>,
+    direction: Direction,
+}
+
+impl Block {
+    pub(super) fn new(id: &BlockId, edits: Vec<Edit>, direction: Direction) -> Block {
+        let (schedules, edits) = edits.into_iter().partition(|edit| edit.is_schedule);
+        Block { id: id.clone(), edits, schedules, direction }
+    }
 }
 
 /// Write a block. Sender: the publisher's own task. Answer: what changed, and the keys whose later edits were kept.
@@ -49,11 +58,14 @@ pub(super) fn with_history(new: &[u8], old: &[u8], now: DateTime<FixedOffset>) -
 
 impl Handle<WriteBlock> for CataloguePublisher {
     async fn handle(&mut self, block: WriteBlock, _: &Scope<Self>) -> Result<(Published, Vec<String>), PublishError> {
-        let Block { id, edits, direction } = &*block.0;
+        let Block { id, edits, schedules, direction } = &*block.0;
         let transaction = self.ports.database.begin().await?;
         rows::hold(&transaction, id.dataset).await?;
         let current = datasets::version(&transaction, id.dataset).await?;
-        let mut kept = Vec::new();
+        let mut kept = write_schedules(&transaction, schedules).await?;
+        if !kept.is_empty() && !matches!(direction, Direction::Undo) {
+            return Err(super::not_stored("scheduled prices changed meanwhile; import the file again"));
+        }
         let merged;
         let edits = match direction {
             Direction::Apply { packed, version } if *version == current => {
@@ -62,7 +74,7 @@ impl Handle<WriteBlock> for CataloguePublisher {
             }
             Direction::Apply { .. } => {
                 merged = self.merge(&transaction, id.dataset, edits, &mut kept).await?;
-                id.store(&transaction, &plan::pack(&merged)?).await?;
+                id.store(&transaction, &plan::pack(&[&merged[..], schedules].concat())?).await?;
                 &merged
             }
             Direction::Undo => {
@@ -110,11 +122,27 @@ impl CataloguePublisher {
             kept.extend(is_kept.then(|| edit.key.clone()));
             if after != before {
                 let (before, after) = (before.map(Into::into), after.map(Into::into));
-                merged.push(Edit { key: edit.key.clone(), before, after });
+                merged.push(Edit { key: edit.key.clone(), before, after, is_schedule: false });
             }
         }
         Ok(merged)
     }
+}
+
+/// Returns the codes whose schedules have changed since the edits were made. Those are left alone.
+async fn write_schedules(transaction: &DatabaseTransaction, edits: &[Edit]) -> Result<Vec<String>, PublishError> {
+    let stored = rows::live(transaction, SCHEDULES, edits.iter().map(|edit| edit.key.as_str())).await?;
+    let (mut put, mut gone, mut kept) = (Vec::new(), Vec::new(), Vec::new());
+    for Edit { key, before, after, .. } in edits.iter().cloned() {
+        match after {
+            _ if stored.get(&key).map(Vec::as_slice) != before.as_deref() => kept.push(key),
+            Some(body) => put.push((key, body.into())),
+            None => gone.push(key),
+        }
+    }
+    datasets::put(transaction, SCHEDULES, put).await?;
+    rows::delete(transaction, SCHEDULES, gone).await?;
+    Ok(kept)
 }
 
 /// A card may have gone to somebody else since the preview or the import.

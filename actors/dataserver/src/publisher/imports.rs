@@ -227,7 +227,7 @@ impl Job {
             in_background(move || {
                 let Some(packed) = plan.pop()? else { return Ok(None) };
                 let mut edits = plan::unpack(&packed)?;
-                for edit in edits.iter_mut().filter(|_| dataset == ITEMS) {
+                for edit in edits.iter_mut().filter(|edit| dataset == ITEMS && !edit.is_schedule) {
                     if let (Some(new), Some(old)) = (&mut edit.after, &edit.before) {
                         *new = with_history(new, old, now)?.into();
                     }
@@ -241,7 +241,7 @@ impl Job {
             next = prepare(plan);
             // Each row takes one version, so any other version means that somebody else has written too.
             let direction = Direction::Apply { packed, version: first_version + self.view.changed };
-            self.write(Block { id: id.clone(), edits, direction }).await?;
+            self.write(Block::new(&id, edits, direction)).await?;
             id.number += 1;
         }
         self.view.phase = ImportPhase::Done;
@@ -250,9 +250,9 @@ impl Job {
 
     async fn undo(&mut self, mut id: BlockId) -> Result<(), PublishError> {
         while let Some(packed) = id.load(&self.ports.database.reader).await? {
-            let reversed = |Edit { key, before, after }| Edit { key, before: after, after: before };
+            let reversed = |edit: Edit| Edit { before: edit.after, after: edit.before, ..edit };
             let edits = plan::unpack(&packed)?.into_iter().map(reversed).collect();
-            self.write(Block { id: id.clone(), edits, direction: Direction::Undo }).await?;
+            self.write(Block::new(&id, edits, Direction::Undo)).await?;
             id.number -= 1;
         }
         self.view.phase = ImportPhase::Undone;

@@ -6,6 +6,7 @@ mod imports;
 mod items;
 mod operators;
 mod other_systems;
+mod partners;
 mod previews;
 mod texts;
 mod till_settings;

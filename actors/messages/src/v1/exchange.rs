@@ -7,7 +7,7 @@ use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
 
-use chrono::NaiveDate;
+use chrono::{NaiveDate, NaiveDateTime};
 use domain::ids::{OperatorNumber, TillId};
 use domain::money::{Money, Price};
 use domain::quantity::{Quantity, Unit};
@@ -44,6 +44,8 @@ pub enum Record {
     ReplaceItems,
     /// Items keep only the barcodes that later records give them.
     ReplaceBarcodes,
+    /// Cancels every price that has not started yet.
+    CancelFuturePrices,
     Customer(Box<CustomerChange>),
     Cashier(Box<CashierChange>),
     RemoveCashier {
@@ -68,8 +70,8 @@ pub struct ItemChange {
     pub price: Option<Price>,
     /// The item's VAT is added to `price`.
     pub price_excludes_vat: bool,
-    /// Takes the item off sale until a price comes.
-    pub price_withdrawn: bool,
+    /// Applied after `price`. They include VAT.
+    pub dated_prices: Vec<PriceChange>,
     pub vat: Option<VatRate>,
     pub unit: Option<Unit>,
     /// The group's name; empty: none.
@@ -94,6 +96,17 @@ pub struct ItemChange {
     pub shelf_life_days: Option<u16>,
     /// Empty: none.
     pub ingredients: Option<String>,
+}
+
+/// Times are the node's local time. `None` means "already" for a start and "never" for an end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PriceChange {
+    /// Replaces the price with the same start, if both have an end or neither has.
+    Set { price: Price, from: Option<NaiveDateTime>, until: Option<NaiveDateTime> },
+    /// Cancels the future or temporary price with this start. Any other stops the sale until the next price.
+    Delete { from: Option<NaiveDateTime>, until: Option<NaiveDateTime> },
+    /// Cancels the future prices with this start, or all of them.
+    Cancel { from: Option<NaiveDateTime> },
 }
 
 impl ItemChange {
@@ -206,6 +219,8 @@ pub struct Counts {
     /// Items that are kept aside until they have a name and a price.
     pub waiting: u64,
     pub skipped: u64,
+    /// Those of the items above that have a price which starts or ends later.
+    pub scheduled: u64,
 }
 
 /// What an import did, or would do. Displayed as one line.
@@ -228,6 +243,7 @@ impl fmt::Display for Counts {
             (self.removed, "removed"),
             (self.waiting, "waiting for a price or name"),
             (self.skipped, "skipped"),
+            (self.scheduled, "with scheduled prices"),
         ];
         let parts = counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}"));
         f.write_str(&parts.collect::<Vec<_>>().join(", "))

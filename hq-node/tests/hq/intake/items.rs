@@ -5,7 +5,7 @@ use dataserver::requests::{Import, Step, Subject};
 use domain::item::Item;
 use domain::vat::VatRate;
 use expect_test::expect;
-use messages::v1::exchange::{ItemChange, Oddity, Record};
+use messages::v1::exchange::{ItemChange, Oddity, PriceChange, Record};
 
 use super::{Office, with_office};
 
@@ -107,7 +107,8 @@ fn goods_are_not_sold_until_a_later_file_brings_their_price() {
             ItemChange { variant_of: Some("HAT".into()), price_excludes_vat: true, ..priced(&long_code, "10.05") };
         let red = ItemChange { default_name: Some("red hat".into()), ..red };
         assert_eq!(office.take(&[priced("CAP", "7").into(), red.into()]).await, "items: 2 new");
-        office.take(&[ItemChange { price_withdrawn: true, ..ItemChange::of("CAP") }.into()]).await;
+        let dated_prices = vec![PriceChange::Delete { from: None, until: None }];
+        office.take(&[ItemChange { dated_prices, ..ItemChange::of("CAP") }.into()]).await;
         assert_eq!(office.catalogue().await, "red hat 11.06 10% []");
         office.take(&[priced("CAP", "7").into()]).await;
         office.take(&goods[2..]).await;

@@ -57,7 +57,7 @@ pub(super) async fn plan(db: &DatabaseConnection, feed: &mut dyn Feed, plan: &mu
             _ => counts.changed += 1,
         }
         let [before, after] = [old, new].map(|operator| operator.map(|operator| to_body(&operator).into()));
-        edits.extend((before != after).then_some(Edit { key: number.0, before, after }));
+        edits.extend((before != after).then_some(Edit { key: number.0, before, after, is_schedule: false }));
     }
     plan.push(&edits)?;
     Ok(counts)

@@ -1,5 +1,6 @@
 //! Applies one record to one item. A bad value costs only its field.
 
+use chrono::NaiveDateTime;
 use domain::barcode;
 use domain::ids::ItemCode;
 use domain::item::{self, GROUP_CHARS_MAX, Item};
@@ -8,12 +9,13 @@ use domain::quantity::Quantity;
 use domain::rounding;
 use domain::validation::Mistake;
 use domain::vat::VatRate;
-use messages::v1::exchange::ItemChange;
+use messages::v1::exchange::{ItemChange, PriceChange};
 use rust_decimal::Decimal;
 use sheets::cell::single_spaced;
 
 use crate::import::fields::{CUT_NAME_CHARS, UNPRICED};
 use crate::invalid::Invalid;
+use crate::schedule::Schedule;
 
 /// Stands in for a name that has not come yet. No name from a file has two spaces in a row.
 const NO_NAME: &str = "no  name";
@@ -30,7 +32,7 @@ pub(super) fn has_name(item: &Item) -> bool {
     item.name != NO_NAME
 }
 
-pub(super) fn can_be_sold(item: &Item) -> bool {
+pub(crate) fn can_be_sold(item: &Item) -> bool {
     has_name(item) && (!item.price.is_zero() || item.open_price.is_some())
 }
 
@@ -65,9 +67,6 @@ pub(super) fn apply(item: &mut Item, change: ItemChange, odd: &dyn Fn(String)) -
     editor.set(|item| &mut item.tare, change.tare.map(|tare| (tare != Quantity::ZERO).then_some(tare)));
     editor.set(|item| &mut item.shelf_life_days, change.shelf_life_days.map(|days| (days > 0).then_some(days)));
     editor.set(|item| &mut item.ingredients, change.ingredients.map(text));
-    if change.price_withdrawn {
-        (editor.item.price, editor.item.open_price) = (Price::ZERO, None);
-    }
     let added_vat = if change.price_excludes_vat { editor.item.vat } else { VatRate::None };
     editor.price(change.price.map(|price| with_vat(price, added_vat)), change.open_price);
 
@@ -79,6 +78,45 @@ pub(super) fn apply(item: &mut Item, change: ItemChange, odd: &dyn Fn(String)) -
     }
     let given = change.barcodes.iter().flatten().chain(&change.add_barcodes).map(|text| text.trim());
     given.filter(|text| !text.is_empty()).filter_map(|text| editor.barcode(text)).collect()
+}
+
+/// [`apply`] for an item or a record that has dated prices.
+pub(super) fn apply_dated(
+    item: &mut Item,
+    schedule: &mut Schedule,
+    mut change: ItemChange,
+    now: NaiveDateTime,
+    odd: &dyn Fn(String),
+) -> Vec<String> {
+    schedule.catch_up(item.price, now);
+    let (dated, has_price) = (std::mem::take(&mut change.dated_prices), change.price.is_some());
+    item.price = schedule.regular;
+    let barcodes = apply(item, change, odd);
+    if has_price {
+        schedule.set_regular(item.price, now);
+    }
+    let is_deleted =
+        dated.iter().any(|change| matches!(change, PriceChange::Delete { from, .. } if *from <= Some(now)));
+    for change in dated {
+        if let PriceChange::Set { price, .. } = change {
+            let mut trial = item.clone();
+            Editor { item: &mut trial, odd }.price(Some(price), None);
+            if price.is_zero() || trial.price != price {
+                continue;
+            }
+        }
+        schedule.change(change, now).unwrap_or_else(|why| odd(format!("item {}: {why}; skipped", item.code)));
+    }
+    schedule.resolve(now);
+    item.open_price.take_if(|_| is_deleted && schedule.price.is_zero());
+    reprice(item, schedule.price);
+    barcodes
+}
+
+/// With its first price, an item no longer asks the cashier for one.
+pub(crate) fn reprice(item: &mut Item, price: Price) {
+    item.open_price.take_if(|range| *range == UNPRICED && item.price.is_zero() && !price.is_zero());
+    item.price = price;
 }
 
 impl Editor<'_> {

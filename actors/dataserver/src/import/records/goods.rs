@@ -2,10 +2,12 @@
 
 use std::collections::HashMap;
 
+use chrono::NaiveDateTime;
 use domain::barcode;
 use domain::ids::ItemCode;
 use domain::item::{GROUP_CHARS_MAX, Item, check_code};
 use domain::vat::VatRate;
+use link::datasets;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::exchange::{Counts, Feed, IntakeError, ItemChange, Oddity, Record};
@@ -14,16 +16,17 @@ use sea_orm::DbErr;
 
 use super::removals::{REMOVALS_MAX, Removals};
 use super::stage::{Page, Stage, Staged};
-use super::{Options, change};
+use super::{Options, WAITING, change};
 use crate::browse::Scan;
 use crate::import::drafts::code_from;
 use crate::import::items::commonest_vat;
 use crate::import::plan::{Edit, Plan};
 use crate::import::{BLOCK_ROWS, hash};
+use crate::publisher::PublisherPorts;
 use crate::rows;
+use crate::schedule::SCHEDULES;
 
-/// Datasets that no link carries: items that lack a name or a price, and the names of partners' groups by their ids.
-const WAITING: &str = "waiting_items";
+/// A dataset that no link carries: the names of partners' groups by their ids.
 const GROUPS: &str = "partner_groups";
 /// Groups of one file, which are held in memory.
 const GROUPS_MAX: usize = 100_000;
@@ -35,6 +38,8 @@ struct Goods<'a> {
     feed: &'a mut dyn Feed,
     options: &'a Options,
     stage: Stage,
+    now: NaiveDateTime,
+    has_schedules: bool,
     /// For new items without a rate.
     vat: VatRate,
     /// The first line and the count of the items that got `vat`.
@@ -53,7 +58,7 @@ struct Goods<'a> {
 
 /// Fill the plan. Items that cannot be sold yet are stored at once, unless this is a preview.
 pub(super) async fn plan(
-    database: &Database,
+    PublisherPorts { database, clock, .. }: &PublisherPorts,
     feed: &mut dyn Feed,
     options: &Options,
     plan: &mut Plan,
@@ -64,6 +69,8 @@ pub(super) async fn plan(
         feed,
         options,
         stage: Stage::new().await?,
+        now: clock.now().naive_local(),
+        has_schedules: datasets::version(&database.reader, SCHEDULES).await? > 0,
         vat: options.default_vat.unwrap_or_else(|| commonest_vat(sample)),
         assumed_vat: None,
         groups: HashMap::new(),
@@ -121,6 +128,10 @@ fn tidy(record: &mut Record) -> bool {
 }
 
 impl Goods<'_> {
+    async fn schedules(&self, codes: &[&str]) -> Result<HashMap<String, Vec<u8>>, DbErr> {
+        rows::live(&self.database.reader, SCHEDULES, codes.iter().copied().filter(|_| self.has_schedules)).await
+    }
+
     /// The items that the records name, as they stand. Also loads their groups.
     async fn load(&mut self, records: &[(u64, Record)]) -> anyhow::Result<Page> {
         let (db, mut codes, mut groups) = (&self.database.reader, Vec::new(), Vec::new());
@@ -138,11 +149,18 @@ impl Goods<'_> {
             self.groups.insert(id, String::from_utf8(name)?);
         }
         let mut page = self.stage.get(&codes).await?;
+        // Before the items: if a price comes due in between, the publisher notices the outdated schedule.
+        let mut schedules = self.schedules(&codes).await?;
         for dataset in [ITEMS, WAITING] {
             codes.retain(|code| !page.contains_key(*code));
             for (code, body) in rows::live(db, dataset, codes.iter().copied()).await? {
-                page.insert(code, stored(dataset, body)?);
+                let schedule = schedules.remove(&code);
+                page.insert(code, stored(dataset, body)?.with_schedule(schedule)?);
             }
+        }
+        // Of items that somebody has removed.
+        for (code, body) in schedules {
+            page.entry(code).or_insert_with(|| Staged { schedule_before: Some(body.into()), ..Staged::default() });
         }
         Ok(page)
     }
@@ -160,6 +178,7 @@ impl Goods<'_> {
                 Record::RemoveItem { code } => page.entry(code).or_default().item = None,
                 Record::RemoveVariants { prefix } => self.removals.prefix(&prefix, self.position),
                 Record::RemoveBarcode { barcode } => self.removals.barcode(&barcode, self.position),
+                Record::CancelFuturePrices => self.removals.future_prices = self.position,
                 Record::ReplaceItems => self.removals.all_items = self.position,
                 Record::ReplaceBarcodes => self.removals.all_barcodes = self.position,
                 Record::Group { id, name } => drop(self.groups.insert(id, format!("{name:.GROUP_CHARS_MAX$}"))),
@@ -180,6 +199,8 @@ impl Goods<'_> {
             product.item.clone().filter(|_| !product.awaits_vat)
         });
         let staged = page.entry(code.clone()).or_default();
+        staged.schedule.take_if(|_| staged.item.is_none());
+        self.removals.cancel_prices(staged, self.now);
         (staged.line, staged.named_at) = (line, self.position);
         if !staged.item.as_ref().is_some_and(change::has_name) {
             change.name = change.name.or(change.default_name.take());
@@ -212,7 +233,11 @@ impl Goods<'_> {
         }
         let item = staged.item.get_or_insert_with(|| change::blank(&code, self.vat, product));
         let had = item.barcodes.clone();
-        for text in change::apply(item, change, &odd) {
+        let barcodes = match &mut staged.schedule {
+            None if change.dated_prices.is_empty() => change::apply(item, change, &odd),
+            schedule => change::apply_dated(item, schedule.get_or_insert_default(), change, self.now, &odd),
+        };
+        for text in barcodes {
             if !had.contains(&text) && self.new_barcodes.len() < WATCHED_BARCODES_MAX {
                 self.new_barcodes.insert(hash(barcode::key(&text)), (line, hash(&code)));
             }
@@ -253,9 +278,12 @@ impl Goods<'_> {
         for dataset in [ITEMS, WAITING].into_iter().filter(|_| affects_others) {
             let mut scan = Scan::default();
             while let Some(rows) = scan.next_rows(&self.database.reader, dataset).await? {
-                let named = self.stage.get(&rows.iter().map(|row| row.key.as_str()).collect::<Vec<_>>()).await?;
-                let others = rows.into_iter().filter(|row| !named.contains_key(&row.key));
-                let page = others.map(|row| Ok((row.key, stored(dataset, row.body)?)));
+                let codes: Vec<_> = rows.iter().map(|row| row.key.as_str()).collect();
+                let (named, mut schedules) = (self.stage.get(&codes).await?, self.schedules(&codes).await?);
+                let page = rows.into_iter().filter(|row| !named.contains_key(&row.key)).map(|row| {
+                    let staged = stored(dataset, row.body)?.with_schedule(schedules.remove(&row.key))?;
+                    Ok((row.key, staged))
+                });
                 self.compare(page.collect::<anyhow::Result<_>>()?, plan).await?;
             }
         }
@@ -266,12 +294,29 @@ impl Goods<'_> {
         Ok(())
     }
 
+    fn compare_schedule(&mut self, code: &str, staged: &mut Staged) -> Option<Edit> {
+        self.removals.cancel_prices(staged, self.now);
+        let mut schedule = staged.schedule.take().filter(|_| staged.item.is_some());
+        if let Some(schedule) = schedule.as_mut().filter(|_| staged.line > 0) {
+            schedule.finish(self.now);
+            self.counts.scheduled += u64::from(schedule.has_prices());
+            if schedule.regular.is_zero() && !schedule.price.is_zero() {
+                self.feed.oddity(staged.line, format!("item {code} has no regular price to go back to"));
+            }
+        }
+        let before = staged.schedule_before.take();
+        let after = schedule.filter(|schedule| schedule.due.is_some()).map(|schedule| to_body(&schedule).into());
+        (before != after).then(|| Edit { key: code.to_owned(), before, after, is_schedule: true })
+    }
+
     async fn compare(&mut self, page: Page, plan: &mut Plan) -> anyhow::Result<()> {
         let (mut edits, mut waiting, mut dropped) = (Vec::new(), Vec::new(), Vec::new());
         for (code, mut staged) in page {
             self.removals.apply(&code, &mut staged);
+            let schedule = self.compare_schedule(&code, &mut staged);
+            let is_rescheduled = schedule.is_some();
+            edits.extend(schedule);
             let Staged { before, item, line, was_waiting, awaits_vat, .. } = staged;
-            let in_file = u64::from(line > 0);
             for text in item.iter().flat_map(|item| &item.barcodes) {
                 let given = self.new_barcodes.get(&hash(barcode::key(text)));
                 if let Some((line, _)) = given.filter(|(_, holder)| *holder != hash(&code)) {
@@ -282,7 +327,8 @@ impl Goods<'_> {
             let was_free = old.as_ref().is_some_and(|old| !change::can_be_sold(old));
             let after = match item {
                 Some(_) if item == old => {
-                    self.counts.unchanged += in_file;
+                    self.counts.changed += u64::from(is_rescheduled);
+                    self.counts.unchanged += u64::from(line > 0 && !is_rescheduled);
                     continue;
                 }
                 // An item that somebody published as free of charge stays on sale.
@@ -293,7 +339,7 @@ impl Goods<'_> {
                     if line > 0 && !change::has_name(&item) {
                         self.feed.oddity(line, format!("item {code} is not in the catalogue; it waits for a name"));
                     }
-                    self.counts.waiting += in_file;
+                    self.counts.waiting += u64::from(line > 0);
                     waiting.push((code.clone(), to_body(&(item, awaits_vat))));
                     None
                 }
@@ -308,7 +354,7 @@ impl Goods<'_> {
                 (Some(_), Some(_)) => self.counts.changed += 1,
                 (Some(_), None) => self.counts.removed += 1,
             }
-            edits.push(Edit { key: code, before, after });
+            edits.push(Edit { key: code, before, after, is_schedule: false });
         }
         plan.push(&edits)?;
         Ok(self.store(WAITING, waiting, dropped).await?)

@@ -1,8 +1,10 @@
 //! What a file removes without naming the items. A removal spares whatever a later record gives.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
+use chrono::NaiveDateTime;
 use domain::barcode;
+use domain::item::Item;
 
 use super::stage::Staged;
 use crate::import::hash;
@@ -15,6 +17,9 @@ pub(super) const REMOVALS_MAX: usize = 1_000_000;
 pub(super) struct Removals {
     pub(super) all_items: u64,
     pub(super) all_barcodes: u64,
+    pub(super) future_prices: u64,
+    /// The deposits that the remaining items charge.
+    deposits: HashSet<u64>,
     prefixes: HashMap<u64, u64>,
     barcodes: HashMap<u64, u64>,
 }
@@ -29,22 +34,35 @@ impl Removals {
     }
 
     pub(super) fn count(&self) -> usize {
-        self.prefixes.len() + self.barcodes.len() + usize::from(self.all_items + self.all_barcodes > 0)
+        let removes_all = self.all_items + self.all_barcodes + self.future_prices > 0;
+        self.prefixes.len() + self.barcodes.len() + usize::from(removes_all)
     }
 
-    pub(super) fn apply(&self, code: &str, staged: &mut Staged) {
+    pub(super) fn cancel_prices(&self, staged: &mut Staged, now: NaiveDateTime) {
+        if let Some(schedule) = staged.schedule.as_mut().filter(|_| self.future_prices > staged.named_at) {
+            schedule.cancel_future(None, now);
+        }
+    }
+
+    /// The file's own items must come first.
+    pub(super) fn apply(&mut self, code: &str, staged: &mut Staged) {
         if self.count() == 0 {
             return;
         }
+        // No format can describe these, so their absence from a file says nothing.
+        let is_local = |item: &Item| item.gift_card || item.buy_back || self.deposits.contains(&hash(code));
+        let is_spared = staged.named_at == 0 && staged.item.as_ref().is_some_and(is_local);
+        let (all_items, all_barcodes) = if is_spared { (0, 0) } else { (self.all_items, self.all_barcodes) };
         let prefixes = (1..=code.len()).filter(|_| !self.prefixes.is_empty()).filter_map(|end| code.get(..end));
         let removals = prefixes.filter_map(|prefix| self.prefixes.get(&hash(prefix)));
-        if removals.chain([&self.all_items]).any(|at| *at > staged.named_at) {
+        if removals.chain([&all_items]).any(|at| *at > staged.named_at) {
             staged.item = None;
         }
         if let Some(item) = &mut staged.item {
+            self.deposits.extend(item.deposit.as_ref().map(|deposit| hash(&deposit.0)));
             item.barcodes.retain(|text| {
                 let removed_at = self.barcodes.get(&hash(barcode::key(text))).copied().unwrap_or(0);
-                staged.given_at.get(text).copied().unwrap_or(0) >= removed_at.max(self.all_barcodes)
+                staged.given_at.get(text).copied().unwrap_or(0) >= removed_at.max(all_barcodes)
             });
         }
     }

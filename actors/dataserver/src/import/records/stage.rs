@@ -9,6 +9,7 @@ use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbBackend, Db
 use serde::{Deserialize, Serialize};
 
 use crate::import::BLOCK_ROWS;
+use crate::schedule::Schedule;
 
 /// An item as the records so far leave it. A position is the number of a record in the file; 0 is before the file.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -20,11 +21,20 @@ pub(super) struct Staged {
     pub(super) awaits_vat: bool,
     /// `None` if it is unknown or removed.
     pub(super) item: Option<Item>,
+    pub(super) schedule_before: Option<Bytes>,
+    pub(super) schedule: Option<Schedule>,
     /// The line and position of the last record that names it.
     pub(super) line: u64,
     pub(super) named_at: u64,
     /// The position at which the file last gave it each barcode.
     pub(super) given_at: HashMap<String, u64>,
+}
+
+impl Staged {
+    pub(super) fn with_schedule(self, stored: Option<Vec<u8>>) -> anyhow::Result<Staged> {
+        let schedule = stored.as_deref().map(from_body).transpose()?;
+        Ok(Staged { schedule, schedule_before: stored.map(Into::into), ..self })
+    }
 }
 
 /// By code.

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use domain::quantity::Unit;
 use domain::vat::VatRate;
-use messages::v1::exchange::{ItemChange, Record};
+use messages::v1::exchange::{ItemChange, PriceChange, Record};
 use rust_decimal::Decimal;
 
 use super::Frontol;
@@ -57,6 +57,11 @@ impl<'a> Goods<'a> {
             return Ok(None);
         }
         let code = line.required(1, "item")?;
+        // Frontol knows no quoting, so a `;` inside a quoted name would move another field into the price.
+        let is_open = line.field(3).starts_with('"') && line.field(3).matches('"').count() % 2 == 1;
+        if code.starts_with('"') || is_open && line.field(4).ends_with('"') && !line.field(4).starts_with('"') {
+            return Err("fields must not be quoted: write a ; in a name as ¤".to_owned());
+        }
         let flags: Vec<&str> = line.field(8).split(',').map(str::trim).collect();
         let flag = |number: usize| flags.get(number - 1).filter(|flag| !flag.is_empty()).map(|flag| *flag == "1");
         if flag(2) == Some(false) {
@@ -109,13 +114,19 @@ impl<'a> Goods<'a> {
     }
 
     pub(super) fn price(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
+        let from = line.text(5).map(|_| line.moment(5)).transpose()?;
+        self.dated(PriceChange::Set { price: line.number(4, "price")?, from, until: None }, line, sink)
+    }
+
+    pub(super) fn deleted_price(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
+        self.dated(PriceChange::Cancel { from: line.text(4).map(|_| line.moment(4)).transpose()? }, line, sink)
+    }
+
+    fn dated(&mut self, change: PriceChange, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
         if !line.field(3).is_empty() {
             return Err("a price for one size or colour is not supported".to_owned());
         }
-        if !line.field(5).is_empty() && line.moment(5)? > sink.now() {
-            return Err(format!("the price starts on {}: send it when it is due", line.moment(5)?));
-        }
-        let item = ItemChange { price: Some(line.number(4, "price")?), ..ItemChange::of(line.required(1, "item")?) };
+        let item = ItemChange { dated_prices: vec![change], ..ItemChange::of(line.required(1, "item")?) };
         Ok(self.is_wanted(line, 2, sink)?.then(|| item.into()))
     }
 
@@ -139,10 +150,12 @@ impl<'a> Goods<'a> {
             (Some(Some(rate)), _) if Some(rate) == configured => return configured,
             (Some(Some(rate)), _) => (Some(rate), format!("has VAT {rate} only for this file")),
             _ if group == 0 || self.options.tax_groups.contains_key(&group) => return configured,
+            (None, Some(_)) if self.options.dialect == super::Dialect::OneC => return configured,
             (None, Some(rate)) => (Some(rate), format!("is not defined in the file; read as the usual VAT {rate}")),
             _ => (None, "has no single known rate; its items keep their VAT".to_owned()),
         };
-        self.remark(line, sink, format!("tax group {group} {remark} (set it in the option tax_groups)"));
+        let advice = "set the option tax_groups, or dialect 1c for files of 1C";
+        self.remark(line, sink, format!("tax group {group} {remark} ({advice})"));
         rate
     }
 
@@ -161,6 +174,8 @@ fn barcodes(line: &Line, field: usize, factor_field: usize) -> Parsed<Vec<String
         Some(factor) if !factor.is_zero() && factor != Decimal::ONE => {
             Err(format!("a barcode for {factor} units is not supported"))
         }
+        // A spreadsheet's 4,6E+12 would become the barcodes 4 and 6E+12.
+        _ if line.field(field).contains("E+") => Err(line.invalid(field, "barcodes")),
         _ => {
             Ok(line.field(field).split(',').map(str::trim).filter(|code| !code.is_empty()).map(str::to_owned).collect())
         }

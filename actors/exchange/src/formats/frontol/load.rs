@@ -71,6 +71,7 @@ pub(super) fn read(options: &Frontol, file: &File, sink: &mut dyn Sink) -> anyho
                     load.sink.record(number, Record::ReplaceBarcodes)?;
                 }
                 "DELETEALLBARCODES" => load.sink.record(number, Record::ReplaceBarcodes)?,
+                "DELETEALLPRICES" => load.sink.record(number, Record::CancelFuturePrices)?,
                 _ if handler.is_some() => {}
                 _ => load
                     .sink
@@ -100,6 +101,7 @@ fn handler_of(command: &str) -> Option<Handler> {
     let handler: Handler = match command {
         "ADDQUANTITY" => |load, line| load.goods.item(line, load.sink),
         "ADDPRICES" => |load, line| load.goods.price(line, load.sink),
+        "DELETEPRICESBYWARE" => |load, line| load.goods.deleted_price(line, load.sink),
         "ADDBARCODES" => |_, line| Goods::barcode(line).map(Some),
         "DELETEWARESBYWARECODE" => |_, line| Ok(Some(Record::RemoveItem { code: line.required(1, "item")? })),
         "DELETEBARCODESBYWARECODE" => |_, line| {
@@ -124,6 +126,7 @@ fn handler_of(command: &str) -> Option<Handler> {
         | "DELETEALLTAXGROUPRATES"
         | "ADDCLIENTDISCS"
         | "ADDCLIENTCCARDS"
+        | "DELETEALLASPECTREMAINS"
         | "ADDCCARDTYPES"
         | "ADDENTERPRISES" => |_, _| Ok(None),
         _ => return None,

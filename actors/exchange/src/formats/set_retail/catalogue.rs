@@ -8,7 +8,7 @@ use chrono::{NaiveDateTime, NaiveTime, TimeDelta};
 use domain::money::Price;
 use domain::quantity::{Quantity, Unit};
 use domain::vat::VatRate;
-use messages::v1::exchange::{CustomerChange, ItemChange, Oddity, Record};
+use messages::v1::exchange::{CustomerChange, ItemChange, Oddity, PriceChange, Record};
 use sheets::{Decimals, cell, excerpt};
 
 use super::{END_OF_DAY, local_time};
@@ -88,43 +88,40 @@ impl Catalogue<'_> {
         item.shelf_life_days = self.optional(good, "use-by-date");
         item.ingredients = field(good, "composition").map(str::to_owned);
 
-        let mut prices = Vec::new();
         for entry in good.all("price-entry") {
-            prices.extend(self.price(entry, good)?);
+            item.dated_prices.extend(self.price(entry, good)?);
         }
+        // Deleting the old price must not withdraw the new one beside it.
+        item.dated_prices.sort_by_key(|change| matches!(change, PriceChange::Set { .. }));
         for barcode in good.all("bar-code") {
             if let Err(oddity) = self.barcode(barcode, &mut item) {
                 self.sink.oddity(oddity.line, format!("{}: barcode skipped", oddity.reason));
             }
         }
-        if let Some((_, price)) = prices.into_iter().max_by_key(|(begin, price)| (price.is_some(), *begin)) {
-            (item.price, item.price_withdrawn) = (price, price.is_none());
-        }
         Ok(Some(item.into()))
     }
 
     fn price_alone(&mut self, entry: &Element) -> Found<Record> {
-        let Some((_, price)) = self.price(entry, entry)? else { return Ok(None) };
-        Ok(Some(
-            ItemChange { price, price_withdrawn: price.is_none(), ..ItemChange::of(required(entry, CODE)?) }.into(),
-        ))
+        let Some(change) = self.price(entry, entry)? else { return Ok(None) };
+        Ok(Some(ItemChange { dated_prices: vec![change], ..ItemChange::of(required(entry, CODE)?) }.into()))
     }
 
-    /// The retail price and its start, if it is in force. A deleted one is `None`: that is how an ERP stops a sale.
-    fn price(&mut self, entry: &Element, good: &Element) -> Found<(Option<NaiveDateTime>, Option<Price>)> {
+    fn price(&mut self, entry: &Element, good: &Element) -> Found<PriceChange> {
         if let Some(number) = parsed(entry, "number", |text| text.parse::<u32>().ok())?.filter(|number| *number != 1) {
             self.note(entry.line, format!("prices number {number} are skipped: only price 1 is used"));
             return Ok(None);
         }
-        if !self.is_for_our_shop(&[entry, good]) || !self.is_in_force(entry, "begin-date", "end-date")? {
+        if !self.is_for_our_shop(&[entry, good]) {
             return Ok(None);
         }
+        let from = parsed(entry, "begin-date", |text| local_time(text, NaiveTime::MIN))?;
+        let until = parsed(entry, "end-date", |text| local_time(text, END_OF_DAY))?;
         if is_set(entry, "deleted")? {
-            return Ok(Some((None, None)));
+            return Ok(Some(PriceChange::Delete { from, until }));
         }
         required(entry, "price")?;
-        let begin = parsed(entry, "begin-date", |text| local_time(text, NaiveTime::MIN))?;
-        Ok(Some((begin, parsed(entry, "price", |text| cell::price(text, Decimals::Point).ok())?)))
+        let price = parsed(entry, "price", |text| cell::price(text, Decimals::Point).ok())?;
+        Ok(price.map(|price| PriceChange::Set { price, from, until }))
     }
 
     fn barcode_alone(&mut self, barcode: &Element) -> Found<Record> {
@@ -160,8 +157,7 @@ impl Catalogue<'_> {
             return Err(Oddity::new(limit.line, "only a limit of 0 on one item is supported"));
         }
         let item = ItemChange { discountable: Some(is_lifted), ..ItemChange::of(required(limit, "subject-code")?) };
-        let applies =
-            self.is_for_our_shop(&[limit]) && (is_lifted || self.is_in_force(limit, "since-date", "till-date")?);
+        let applies = self.is_for_our_shop(&[limit]) && (is_lifted || self.is_in_force(limit)?);
         Ok(applies.then(|| item.into()))
     }
 
@@ -198,10 +194,10 @@ impl Catalogue<'_> {
         true
     }
 
-    /// Nothing is scheduled, so whatever starts or ends later is named.
-    fn is_in_force(&mut self, element: &Element, begin: &str, end: &str) -> Result<bool, Oddity> {
-        let begin = parsed(element, begin, |text| local_time(text, NaiveTime::MIN))?;
-        let end = parsed(element, end, |text| local_time(text, END_OF_DAY))?;
+    /// Discount limits are not scheduled, so one that starts or ends later is named.
+    fn is_in_force(&mut self, element: &Element) -> Result<bool, Oddity> {
+        let begin = parsed(element, "since-date", |text| local_time(text, NaiveTime::MIN))?;
+        let end = parsed(element, "till-date", |text| local_time(text, END_OF_DAY))?;
         let (is_in_force, remark) = match (begin, end) {
             (Some(begin), _) if begin > self.now => (false, format!("starts on {begin}: skipped, send it again then")),
             (_, Some(end)) if end < self.now => (false, format!("ended on {}: skipped", end.date())),

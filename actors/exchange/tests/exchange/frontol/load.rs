@@ -3,7 +3,7 @@
 use domain::quantity::Unit;
 use domain::vat::VatRate;
 use encoding_rs::WINDOWS_1251;
-use messages::v1::exchange::{CustomerChange, ItemChange, Record};
+use messages::v1::exchange::{CustomerChange, ItemChange, PriceChange, Record};
 use serde_json::json;
 
 use super::assert_oddities;
@@ -62,7 +62,6 @@ fn what_is_doubtful_is_skipped_and_named_but_removes_nothing() {
         &goods(&[(1, "3"), (23, "77")]),
         &goods(&[(1, "4"), (23, "77")]),
         "$$$ADDMENUS\r\n1;Lunch",
-        "$$$ADDPRICES\r\n1;;;5;01.01.2999;0:00:00\r\n2;;;6;01.01.2020;0:00:00",
         "$$$DELETEBARCODESBYWARECODE\r\n3\r\n4;444\r\n$$$DELETEWARESBYWARECODE\r\n5",
     ]);
     let expected = [
@@ -72,16 +71,37 @@ fn what_is_doubtful_is_skipped_and_named_but_removes_nothing() {
         ItemChange::of("2").into(),
         ItemChange::of("3").into(),
         ItemChange::of("4").into(),
-        ItemChange { price: "6".parse().ok(), ..ItemChange::of("2") }.into(),
         ItemChange { barcodes: Some(Vec::new()), ..ItemChange::of("3") }.into(),
         ItemChange { remove_barcodes: vec!["444".into()], ..ItemChange::of("4") }.into(),
         Record::RemoveItem { code: "5".into() },
     ];
     assert_eq!(found.records, expected);
-    assert_oddities(
-        &found.oddities,
-        &[(5, "1.200,50"), (6, "6 units"), (7, "tax group 77"), (9, "ADDMENUS"), (12, "2999")],
-    );
+    assert_oddities(&found.oddities, &[(5, "1.200,50"), (6, "6 units"), (7, "tax group 77"), (9, "ADDMENUS")]);
+}
+
+#[test]
+fn prices_come_and_are_cancelled_with_their_start() {
+    let found = read(&[
+        "$$$DELETEALLPRICES\r\n$$$ADDPRICES\r\n1;;;5;02.01.2999;8:00:00\r\n1;;;6;soon",
+        "$$$DELETEPRICESBYWARE\r\n1;;;02.01.2999;08:00\r\n1",
+    ]);
+    let (price, from) = ("5".parse().unwrap(), "2999-01-02T08:00:00".parse().ok());
+    let dated = |change| ItemChange { dated_prices: vec![change], ..ItemChange::of("1") }.into();
+    let expected = [
+        Record::CancelFuturePrices,
+        dated(PriceChange::Set { price, from, until: None }),
+        dated(PriceChange::Cancel { from }),
+        dated(PriceChange::Cancel { from: None }),
+    ];
+    assert_eq!(found.records, expected);
+    assert_oddities(&found.oddities, &[(6, "soon")]);
+}
+
+#[test]
+fn what_a_spreadsheet_has_spoiled_is_not_read() {
+    let found = read(&["$$$ADDQUANTITY", r#"1;;"Tea; green";5;70"#, "2;4,6E+12"]);
+    assert_eq!(found.records, ["1", "2"].map(|code| ItemChange::of(code).into()));
+    assert_oddities(&found.oddities, &[(4, "quoted"), (5, "4,6E+12")]);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use domain::quantity::Unit;
 use domain::vat::VatRate;
-use messages::v1::exchange::{CustomerChange, ItemChange, Record};
+use messages::v1::exchange::{CustomerChange, ItemChange, PriceChange, Record};
 use serde_json::{Value, json};
 
 use super::FORMAT;
@@ -16,8 +16,12 @@ fn read(options: Value, file: &str) -> (Vec<Record>, Vec<String>) {
     (found.records, found.oddities.iter().map(|(line, reason)| format!("{line}: {reason}")).collect())
 }
 
+fn set(price: &str, from: &str, until: &str) -> PriceChange {
+    PriceChange::Set { price: price.parse().expect("a price"), from: from.parse().ok(), until: until.parse().ok() }
+}
+
 fn priced(code: &str, price: &str) -> Record {
-    ItemChange { price: price.parse().ok(), ..ItemChange::of(code) }.into()
+    ItemChange { dated_prices: vec![set(price, "", "")], ..ItemChange::of(code) }.into()
 }
 
 #[test]
@@ -38,7 +42,7 @@ fn goods_come_whole_or_in_parts() {
     </goods-catalog>"#;
     let cheese = ItemChange {
         name: Some("Сыр \"Гауда\"".into()),
-        price: "749.99".parse().ok(),
+        dated_prices: vec![set("749.99", "", "")],
         vat: Some(VatRate::None),
         unit: Some(Unit::Kilogram),
         group: Some("Cheese".into()),
@@ -54,13 +58,14 @@ fn goods_come_whole_or_in_parts() {
         ItemChange { add_barcodes: vec!["4600000000022".into()], ..ItemChange::of("B") }.into(),
         ItemChange { discountable: Some(false), ..ItemChange::of("B") }.into(),
         Record::RemoveItem { code: "C".into() },
-        ItemChange { price_withdrawn: true, ..ItemChange::of("D") }.into(),
+        ItemChange { dated_prices: vec![PriceChange::Delete { from: None, until: None }], ..ItemChange::of("D") }
+            .into(),
     ];
     assert_eq!(read(json!({}), file), (expected, vec![]));
 }
 
 #[test]
-fn only_the_retail_price_in_force_is_taken() {
+fn retail_prices_keep_their_dates() {
     let file = r#"<goods-catalog><good marking-of-the-good="A">
         <price-entry price="10"><begin-date>2020-02-01T00:00:00</begin-date><end-date>2100-01-01</end-date></price-entry>
         <price-entry price="11"><begin-date>2020-01-01+03:00</begin-date></price-entry>
@@ -70,13 +75,15 @@ fn only_the_retail_price_in_force_is_taken() {
         <price-entry price="15" deleted="true"><begin-date>2020-04-01</begin-date></price-entry>
     </good></goods-catalog>"#;
     let (records, oddities) = read(json!({}), file);
-    assert_eq!(records, [priced("A", "10")]);
-    let expected = [
-        "4: <price-entry> starts on 2099-01-01 00:00:00: skipped, send it again then",
-        "5: <price-entry> ended on 2020-03-02: skipped",
-        "6: prices number 2 are skipped: only price 1 is used",
+    let dated_prices = vec![
+        PriceChange::Delete { from: "2020-04-01T00:00:00".parse().ok(), until: None },
+        set("10", "2020-02-01T00:00:00", "2100-01-01T23:59:59.999999999"),
+        set("11", "2020-01-01T00:00:00", ""),
+        set("12", "2099-01-01T00:00:00", ""),
+        set("13", "2020-03-01T00:00:00", "2020-03-02T23:59:59.999999999"),
     ];
-    assert_eq!(oddities, expected);
+    assert_eq!(records, [ItemChange { dated_prices, ..ItemChange::of("A") }.into()]);
+    assert_eq!(oddities, ["6: prices number 2 are skipped: only price 1 is used"]);
 }
 
 #[test]
