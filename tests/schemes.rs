@@ -3,11 +3,14 @@
 mod partner;
 
 use std::fs;
+use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use hq_node::node::HqNode;
 use nix::sys::signal::Signal;
 use portable_pty::CommandBuilder;
+use store_node::node_thread::NodeThread;
 
 use crate::processes::PATIENCE;
 use crate::processes::program::{Program, binary, free_port};
@@ -66,7 +69,7 @@ impl Scheme {
     async fn stop(&self, till: Terminal) {
         till.leave().await;
         for port in self.ports {
-            assert!(std::net::TcpListener::bind(("127.0.0.1", port)).is_ok(), "a node is still running");
+            assert!(TcpListener::bind(("127.0.0.1", port)).is_ok(), "a node is still running");
         }
     }
 }
@@ -123,6 +126,79 @@ fn the_general_scheme_sells_and_one_backup_brings_the_whole_shop_back() {
         till.shows("receipt 00000002").await;
         till.sell(2).await;
         scheme.reports(TWO_MILKS).await;
+        scheme.stop(till).await;
+    });
+}
+
+#[test]
+fn the_general_scheme_sells_when_its_servers_cannot_start_and_loses_no_sale() {
+    in_system(async {
+        let scheme = Scheme::new("general");
+        scheme.stop(scheme.first_sale().await).await;
+        stdout(scheme.run("store", "backup copy"));
+        fs::write(scheme.folder.path().join("data/hq/hq.sqlite"), "damaged ".repeat(1_000)).unwrap();
+        fs::remove_file(scheme.folder.path().join("data/hq/hq.sqlite-wal")).ok();
+        let taken = TcpListener::bind(("127.0.0.1", scheme.ports[1])).unwrap();
+        let mut till = scheme.start();
+        for failure in ["the head office did not start", "the store server did not start"] {
+            till.shows(failure).await;
+            till.press("\r").await;
+        }
+        till.shows("receipt 00000002").await;
+        till.sell(2).await;
+        drop(taken);
+        scheme.stop(till).await;
+
+        stdout(scheme.run("hq", "restore copy"));
+        assert!(stdout(scheme.run("hq", "operator list")).contains("Owner"));
+        let mut till = scheme.start();
+        till.shows("receipt 00000003").await;
+        scheme.reports(TWO_MILKS).await;
+        scheme.stop(till).await;
+    });
+}
+
+#[test]
+fn a_first_start_on_a_taken_port_does_not_lose_the_generated_password() {
+    in_system(async {
+        let Scheme { shipped, folder, .. } = Scheme::new("general");
+        let mut settings =
+            hq_node::settings::Settings::read(&shipped.join("hq.toml"), &hq_node::features::all()).unwrap();
+        let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+        (settings.data, settings.listen) = (folder.path().to_owned(), taken.local_addr().unwrap().to_string());
+        let first = settings.clone();
+        assert!(NodeThread::start("hq", |_| HqNode::start(first)).await.is_err());
+        settings.listen = "127.0.0.1:0".to_owned();
+        let hq = HqNode::start(settings).await.unwrap();
+        partner::Browser::sign_in(hq.pages_url(), "admin", hq.first_password().unwrap()).await;
+        hq.shutdown().await;
+    });
+}
+
+#[test]
+fn the_commands_show_a_failing_exchange_skip_its_batch_and_resend_the_day() {
+    in_system(async {
+        let scheme = Scheme::new("general-third-party");
+        let (mut till, out) = (scheme.first_sale().await, scheme.folder.path().join("erp/out"));
+        let status = async |text: &str, exit: i32| {
+            let look =
+                async || Some(scheme.run("hq", "exchange status erp")).filter(|ran| ran.status.code() == Some(exit));
+            let says = async || String::from_utf8(look().await?.stdout).ok().filter(|said| said.contains(text));
+            eventually(text, PATIENCE, says).await
+        };
+        assert_eq!(delivered(&out, 1).await, ["89.90"]);
+        status("0 waiting", 0).await;
+        fs::rename(&out, out.with_file_name("away")).unwrap();
+        till.sell(2).await;
+        let said = status("failing: erp/out", 1).await;
+        let number = said.lines().find(|row| row.contains("export  waiting")).unwrap().split_whitespace().next();
+        let skip = format!("exchange skip erp {}", number.unwrap());
+        stdout(scheme.run("hq", &skip));
+        assert!(!scheme.run("hq", &skip).status.success(), "it no longer waits");
+        status("skipped by the command line", 0).await;
+        fs::create_dir(&out).unwrap();
+        stdout(scheme.run("hq", "exchange resend erp --from 2000-01-01 --to 2999-01-01"));
+        assert_eq!(delivered(&out, 2).await, ["89.90", "89.90"]);
         scheme.stop(till).await;
     });
 }

@@ -40,7 +40,8 @@ sample_goods_by_exchange() {
 # At the first start: random passwords, a cashier, and goods from the step $1.
 set_up() {
     [ ! -e data/set-up ] || return 0
-    (umask 077 && printf 'password of admin: %s\nPIN of operator 1: %06d\n' "$(secret)" $(($(digits) % 1000000)) >passwords)
+    # A longer PIN, when pasted at the till, would be taken for a scan.
+    (umask 077 && printf 'password of admin: %s\nPIN of operator 1: %04d\n' "$(secret)" $(($(digits) % 10000)) >passwords)
     # A command creates a SQLite database only in a folder that is named by --data.
     local office=(--data "${OPENSTORE_HQ__DATA:-$(setting hq data)}")
     [ -z "$(setting hq database)" ] || office=(--config "$scheme/hq.toml")

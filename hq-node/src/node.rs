@@ -74,10 +74,9 @@ impl HqNode {
         let database = Database::open::<ServerMigrator>(&at)
             .await
             .with_context(|| format!("the database {at} cannot be opened"))?;
-        let first_password = match settings.does(ProcessRole::Web) {
-            true => sign_in::first(&database, Role::HqAdmin, settings.admin_password.as_deref()).await?,
-            false => None,
-        };
+        if settings.does(ProcessRole::Web) && settings.admin_password.is_some() {
+            sign_in::first(&database, Role::HqAdmin, settings.admin_password.as_deref()).await?;
+        }
         let tokens = TokenTable::new(database.clone());
         for store in &settings.stores {
             let peer = Peer { name: store.store.as_str().to_owned(), role: PeerRole::Store };
@@ -127,6 +126,8 @@ impl HqNode {
         };
         let serving = parts.http.ask(serve).await?;
         let address = serving.with_context(|| format!("the address {} cannot be listened on", settings.listen))?;
+        // Last, because a password that a failed start generated would never be shown.
+        let first_password = if pages { sign_in::first(&database, Role::HqAdmin, None).await? } else { None };
         tracing::info!(address = %address, data = %data.display(), "head office is up");
         Ok(HqNode { node, address, database, parts, first_password, is_encrypted })
     }

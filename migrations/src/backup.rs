@@ -109,6 +109,11 @@ pub async fn back_up(data: &Path, to: &Path) -> Result<usize, BackupError> {
 /// Restore a backup into the data folder of a stopped node. Existing files are moved to a subfolder, whose path is
 /// returned if there were any.
 pub fn put_back(from: &Path, data: &Path) -> Result<Option<PathBuf>, BackupError> {
+    put_back_part(from, Path::new(""), data)
+}
+
+/// Like [`put_back`], with only the folder `part` of the backup.
+pub(crate) fn put_back_part(from: &Path, part: &Path, data: &Path) -> Result<Option<PathBuf>, BackupError> {
     let not_whole = |reason: String| BackupError::NotWhole { path: from.to_owned(), reason };
     let list = fs::read_to_string(from.join(LIST)).map_err(|_| not_whole(format!("it has no file {LIST}")))?;
     let mut files = Vec::new();
@@ -119,12 +124,15 @@ pub fn put_back(from: &Path, data: &Path) -> Result<Option<PathBuf>, BackupError
         if !is_there || !is_inside {
             return Err(not_whole(format!("{file} is missing or has changed")));
         }
-        files.push(file);
+        files.extend(Path::new(file).strip_prefix(part).ok());
+    }
+    if files.is_empty() && !list.is_empty() {
+        return Err(not_whole(format!("{LIST} does not list {}", part.display())));
     }
     fs::create_dir_all(data).map_err(at(data))?;
     let aside = set_aside(data)?;
     for file in files {
-        let (copy, path) = (from.join(file), data.join(file));
+        let (copy, path) = (from.join(part).join(file), data.join(file));
         let folder = path.parent().unwrap_or(data);
         fs::create_dir_all(folder).map_err(at(folder))?;
         fs::copy(&copy, &path).map_err(at(&copy))?;

@@ -15,9 +15,9 @@ pub async fn make(data: &Path, database: &Location, to: &Path) -> Result<String,
     Ok(told)
 }
 
-/// Replace a data folder by a copy, and say where the replaced files are.
-pub fn restore(from: &Path, data: &Path) -> Result<String, BackupError> {
-    let aside = backup::put_back(from, data)?;
+/// Replace a data folder by a copy, or by the folder `part` of it, and say where the replaced files are.
+pub fn restore(from: &Path, part: Option<&Path>, data: &Path) -> Result<String, BackupError> {
+    let aside = backup::put_back_part(from, part.unwrap_or(Path::new("")), data)?;
     let mut told = format!("restored {} from {}\n", data.display(), from.display());
     if let Some(aside) = aside {
         told += &format!("the replaced files are in {}\n", aside.display());

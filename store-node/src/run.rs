@@ -85,31 +85,25 @@ pub async fn machine(settings: Settings, with_screen: bool) -> anyhow::Result<()
     let (token, local) = (ops_token(&settings)?, Local::new());
     let (mut hq, mut server, mut till) = (None, None, None);
     if let Some(own) = settings.head_office.clone() {
-        let node = hq.insert(NodeThread::start(HQ, move |_| HqNode::start(own)).await?).handle();
-        if settings.own_server().is_some_and(|own| own.hq.is_none()) {
-            node.admit_store(&settings.store, &local.token).await?;
-            local.hub.up(HQ, node.acceptor());
-        }
-        eprintln!("the head office serves its pages at {}/", node.pages_url());
-        show_first_password(node.first_password(), with_screen)?;
+        let start = async {
+            let node = hq.insert(NodeThread::start(HQ, move |_| HqNode::start(own)).await?).handle();
+            eprintln!("the head office serves its pages at {}/", node.pages_url());
+            show_first_password(node.first_password(), with_screen)?;
+            if settings.own_server().is_some_and(|own| own.hq.is_none()) {
+                node.admit_store(&settings.store, &local.token).await?;
+                local.hub.up(HQ, node.acceptor());
+            }
+            Ok(())
+        };
+        start.await.or_else(|error| sell_despite(error, "the head office", with_screen))?;
     }
     if let Some(own) = settings.own_server() {
-        let node = server.insert(start_server(&settings, own, &local).await?).handle();
-        local.hub.up(SERVER, node.accept.clone());
-        let encrypted = settings.link.is_encrypted();
-        let https = own.https || encrypted;
-        let generated = sign_in::first(&node.database, Role::StoreAdmin, own.admin_password.as_deref()).await?;
-        let served = nodes::serve_store(&settings.listen, &settings.link, node, token.clone(), https).await;
-        if let Ok(address) = &served {
-            let (http, ws) = if encrypted { ("https", "wss") } else { ("http", "ws") };
-            eprintln!(
-                "store {} serves its pages at {http}://{address}/, tills at {ws}://{address}/link and its operations at {http}://{address}/ops",
-                settings.store
-            );
-        }
-        // Also if the port is taken: the next start no longer knows the password.
-        show_first_password(generated.as_deref(), with_screen)?;
-        served?;
+        let start = async {
+            let node = server.insert(start_server(&settings, own, &local).await?).handle();
+            local.hub.up(SERVER, node.accept.clone());
+            serve_store(&settings, own, node, token.clone(), with_screen).await
+        };
+        start.await.or_else(|error| sell_despite(error, "the store server", with_screen))?;
     }
     let (quit, mut quits) = watch::channel(false);
     if let Some(own) = settings.own_till() {
@@ -117,7 +111,7 @@ pub async fn machine(settings: Settings, with_screen: bool) -> anyhow::Result<()
             with_screen.then(|| (ScreenOptions { language: own.language, ..ScreenOptions::default() }, quit.clone()));
         let node = till.insert(start_till(&settings, own, &local, screen).await?);
         // A till without a server serves its own pages; otherwise the server's pages cover the machine.
-        if server.is_none() && !settings.listen.is_empty() {
+        if settings.own_server().is_none() && !settings.listen.is_empty() {
             let served = nodes::serve_till(&settings.listen, node, token).await;
             if !with_screen {
                 eprintln!("till {}/{} serves its operations at http://{}/ops", settings.store, own.number, served?);
@@ -150,6 +144,18 @@ async fn stop(node: &Node) {
     if !cut.is_empty() {
         tracing::warn!(node = node.name(), cut = cut.join(" "), "some actors had to be cut off");
     }
+}
+
+/// A cashier must be able to sell without the servers. A service exits instead, so that it is restarted.
+fn sell_despite(error: anyhow::Error, node: &str, with_screen: bool) -> anyhow::Result<()> {
+    if !with_screen {
+        return Err(error);
+    }
+    tracing::error!(node, error = format!("{error:#}"), "start failed; the till opens anyway");
+    eprintln!("{node} did not start: {error:#}");
+    eprintln!("press Enter to sell without it; no sale is lost. Restart when the cause is fixed");
+    std::io::stdin().read_line(&mut String::new())?;
+    Ok(())
 }
 
 fn show_first_password(password: Option<&str>, with_screen: bool) -> std::io::Result<()> {
@@ -223,6 +229,29 @@ async fn start_server(
         sections: settings.sections.clone(),
     };
     NodeThread::start(SERVER, move |_| ServerNode::start(parts, crate::features::all())).await
+}
+
+async fn serve_store(
+    settings: &Settings,
+    own: &ServerSettings,
+    node: &ServerNode,
+    token: OpsToken,
+    with_screen: bool,
+) -> anyhow::Result<()> {
+    let encrypted = settings.link.is_encrypted();
+    let https = own.https || encrypted;
+    let generated = sign_in::first(&node.database, Role::StoreAdmin, own.admin_password.as_deref()).await?;
+    let served = nodes::serve_store(&settings.listen, &settings.link, node, token, https).await;
+    if let Ok(address) = &served {
+        let (http, ws) = if encrypted { ("https", "wss") } else { ("http", "ws") };
+        eprintln!(
+            "store {} serves its pages at {http}://{address}/, tills at {ws}://{address}/link and its operations at {http}://{address}/ops",
+            settings.store
+        );
+    }
+    // Also if the port is taken: the next start no longer knows the password.
+    show_first_password(generated.as_deref(), with_screen)?;
+    served.map(drop)
 }
 
 async fn start_till(

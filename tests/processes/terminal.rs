@@ -236,10 +236,8 @@ impl Terminal {
         self.press("1\r").await;
         let deadline = Instant::now() + PATIENCE;
         loop {
-            // A long PIN in one stroke would be taken for a scan. After a refusal the number is still in its field.
-            let (first, last) = pin.split_at(pin.len() - 4);
-            self.key_in(first).await;
-            self.press(&format!("{last}\r")).await;
+            // After a refusal the number is still in its field.
+            self.press(&format!("{pin}\r")).await;
             self.press("5000\r").await;
             if self.led_to(" SALE ").await.expect("the till stays") {
                 return;

@@ -34,7 +34,10 @@ pub(super) async fn back_up(Backup { to, at }: Backup) -> anyhow::Result<()> {
 pub(super) async fn restore(Restore { from, at }: Restore) -> anyhow::Result<()> {
     let data = at.folder()?;
     let _claim = Claim::take(&data.join(DATABASE_FILE))?;
-    print!("{}", copies::restore(&from, &data)?);
+    // The backup of a whole shop has the head office's folder inside it.
+    let mut tails = data.ancestors().filter_map(|outer| data.strip_prefix(outer).ok());
+    let part = tails.find(|tail| from.join(tail).join(DATABASE_FILE).is_file());
+    print!("{}", copies::restore(&from, part, &data)?);
     // Stores report what it has given since the backup.
     Seen::beside(&data.join(processing::FILE)).declare_restored()?;
     if let Location::Postgres(_) = at.location()? {

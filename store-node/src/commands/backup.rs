@@ -40,7 +40,7 @@ pub(super) async fn back_up(Backup { to, config }: Backup) -> anyhow::Result<()>
 pub(super) fn restore(Restore { from, config }: Restore) -> anyhow::Result<()> {
     let settings = settings::read(&config)?;
     let claims = run::claims(&settings)?;
-    print!("{}", copies::restore(&from, &settings.data)?);
+    print!("{}", copies::restore(&from, None, &settings.data)?);
     // The claims are lock files next to the databases, and have moved with their folders.
     drop(claims);
     let accounts = nodes::store_folder(&settings.data, &settings.store).join(processing::FILE);
