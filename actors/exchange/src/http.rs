@@ -26,6 +26,7 @@ use crate::journal::one_line;
 use crate::partner::{Partner, blocking};
 use crate::settings::Address;
 
+const TLS_FAILED: &str = "TLS failed (a private certificate needs `ca_file`, the host as subjectAltName, and CA:FALSE)";
 const ANSWER_BYTES_MAX: usize = 1 << 20;
 /// For a whole download or upload. The partner's timeout limits each pause in it.
 pub(crate) const TRANSFER_WITHIN: Duration = Duration::from_secs(3_600);
@@ -130,7 +131,7 @@ async fn call(
     let stream = if is_tls {
         let ca_file = settings.ca_file.clone();
         let connector = blocking(move || tls(ca_file.as_deref())).await?;
-        Either::Left(connector.connect(ServerName::try_from(host.to_owned())?, socket).await.context("TLS failed")?)
+        Either::Left(connector.connect(ServerName::try_from(host.to_owned())?, socket).await.context(TLS_FAILED)?)
     } else {
         Either::Right(socket)
     };

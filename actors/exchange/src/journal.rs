@@ -96,7 +96,7 @@ pub struct Status {
     pub waiting: u64,
     pub last_sent_ms: Option<i64>,
     pub last_received_ms: Option<i64>,
-    /// Why sending or receiving fails at present.
+    /// Why sending or receiving fails at present, or why the last file was refused.
     pub error: Option<String>,
     /// When sending is tried again.
     pub retry_ms: Option<i64>,
@@ -152,6 +152,9 @@ impl Journal {
     pub(crate) async fn status(&self) -> anyhow::Result<Status> {
         let Head { waiting, last_sent_ms, last_received_ms, send_error, receive_error, retry_ms, alive_ms, .. } =
             self.head().await?;
+        // A refused file is no error of the connection, but the tills lack its prices.
+        let refused = self.newest("kind = 'import'", &[]).await?.filter(|last| last.state == State::Failed);
+        let receive_error = receive_error.or(refused.map(|last| format!("{}: {}", last.name, last.answer)));
         let error = send_error.into_iter().chain(receive_error).reduce(|first, second| format!("{first}; {second}"));
         let is_running = alive_ms.is_some_and(|at_ms| Clock::system().now_ms() - at_ms < STOPPED_AFTER_MS);
         Ok(Status { is_running, waiting: waiting.unsigned_abs(), last_sent_ms, last_received_ms, error, retry_ms })

@@ -87,8 +87,17 @@ impl Source for TomlFile {
 
     fn collect(&self) -> Result<Map<String, Value>, ConfigError> {
         let keys = Format::parse(&FileFormat::Toml, Some(&self.name), &self.text);
-        keys.map_err(|cause| ConfigError::FileParse { uri: Some(self.name.clone()), cause })
+        keys.map_err(|cause| ConfigError::FileParse {
+            uri: Some(self.name.clone()),
+            cause: without_secrets(&cause.to_string()).into(),
+        })
     }
+}
+
+/// A syntax error quotes its line, and ends up in the service's log.
+fn without_secrets(error: &str) -> String {
+    let has_secret = ["password", "token", "://"].iter().any(|word| error.contains(word));
+    error.split_inclusive('\n').filter(|line| !(has_secret && line.contains(" |"))).collect()
 }
 
 /// Read `file`, then variables such as `OPENSTORE_HQ__LISTEN` if the prefix is `OPENSTORE_HQ`. `T` gets all keys except

@@ -11,7 +11,7 @@ use runtime::clock::Clock;
 use sea_orm::ConnectionTrait;
 
 use super::{Opened, PeriodChoice};
-use crate::journal::{Entry, Journal, State, sql};
+use crate::journal::{Entry, Journal, sql};
 
 #[derive(Args)]
 pub(super) struct Status {
@@ -42,11 +42,6 @@ impl Status {
             if let Some(error) = status.error {
                 let retry = status.retry_ms.map(|_| format!("; next attempt {}", time(status.retry_ms)));
                 writeln!(out, "  failing: {error}{}", retry.unwrap_or_default())?;
-                exit = ExitCode::FAILURE;
-            }
-            if let Some(last) = journal.newest("kind = 'import'", &[]).await?.filter(|last| last.state == State::Failed)
-            {
-                writeln!(out, "  the last import failed: {}: {}", last.name, last.answer)?;
                 exit = ExitCode::FAILURE;
             }
             if let Some(number) = self.entry {

@@ -13,11 +13,7 @@ const ANSWER_CHARS_MAX: usize = 160;
 pub(super) async fn partners(words: &Words, partners: &[Partner]) -> anyhow::Result<Table> {
     let mut rows = Vec::new();
     for partner in partners {
-        let mut status = partner.status().await?;
-        // A refused file is no error of the line, but the tills lack its prices.
-        let refused = partner.journal.newest("kind = 'import'", &[]).await?.filter(|last| last.state == State::Failed);
-        status.error = status.error.or(refused.map(|last| format!("{}: {}", last.name, last.answer)));
-        rows.push((partner, status));
+        rows.push((partner, partner.status().await?));
     }
     Ok(TableOf::new(words.say("partners-title"), rows)
         .text(words.say("partner-name"), |(partner, _)| Cell::link(&partner.name, address(JOURNAL, partner)))

@@ -82,6 +82,12 @@ fn invalid_settings_are_refused_by_name_and_show_no_secret() {
         ("erp = { format = 'csv', to = 'http://erp.invalid:99999' }", "invalid address"),
         ("erp = { format = 'csv', to = 'out', timeout_s = 0 }", "`timeout_s`"),
         ("erp = { format = 'commerceml', user = 'erp', password = '' }", "`password`"),
+        ("erp = { format = 'csv', to = 'out', remote_token = secret }", "line 3"),
+        ("erp = { format = 'csv', to = 'http://me:secret?@erp.invalid' }", "invalid address"),
+        ("erp = { format = 'csv', to = 'erp.invalid:80/sales' }", "begins with http"),
+        ("erp = { format = 'csv', to = '~/out' }", "without ~"),
+        (r"erp = { format = 'csv', from = '\\erp\share' }", "mounted folder"),
+        ("format = 'csv'", "a table [exchange.NAME]"),
         ("'a/b' = { format = 'csv', to = 'out' }", "a name is"),
     ] {
         let error = read(table).expect_err(table);
