@@ -139,10 +139,10 @@ impl Basket {
         match part.name.as_str() {
             "Discount" => self.discount += amount()?,
             // NCR lists a promotion both item by item and as a summary.
-            "LoyaltyReward" if part.text_of("RewardCategory") == Some("Monetary") => {
-                if is_set(part, "summarizedActivity") {
-                    self.discount += money_at(part, "ExtendedRewardAmount")?.unwrap_or_default().abs();
-                }
+            "LoyaltyReward"
+                if part.text_of("RewardCategory") == Some("Monetary") && is_set(part, "summarizedActivity") =>
+            {
+                self.discount += money_at(part, "ExtendedRewardAmount")?.unwrap_or_default().abs();
             }
             "Tax" => self.taxes.push(tax_of([part])?),
             "Rounding" if part.text.is_empty() => {}
