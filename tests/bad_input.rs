@@ -243,7 +243,7 @@ fn settings_that_make_no_sense() {
         &format!("lisen = 3\n{HQ}"),
         &expect![[r#"
         exit 64
-        hq-node: settings node.toml: unknown field `lisen`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`
+        hq-node: settings node.toml: unknown field `lisen`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`, `exchange`
     "#]],
     );
     let folder = folder_with(&[]);
