@@ -108,7 +108,7 @@ fn json_objects_come_in_by_paths_and_only_from_a_whole_file() {
 fn json_names_the_keys_that_it_skips_or_misses() {
     let file = br#"[{"code": 1, "Price": 5}, {"code": 2, "Price": 6, "title": "Tea"}]"#;
     let found = office::read("json", json!({"import": {"vat": "tax.rate", "name": "title"}}), file).expect("read");
-    assert_oddities(&found.oddities, &[(1, "Price"), (1, "tax.rate")]);
+    assert_oddities(&found.oddities, &[(1, "tax.rate"), (1, "Price")]);
 }
 
 #[test]
