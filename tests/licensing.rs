@@ -1,5 +1,6 @@
 //! Licensing through real nodes: a chain runs what it bought, and no licence trouble stops a working till.
 
+mod mishaps;
 mod nodes;
 
 use std::fs;
@@ -203,8 +204,12 @@ fn service_s39_a_till_keeps_its_seat_with_a_new_disk_and_a_new_computer_gets_it_
         }
         store.check_in().await;
         chain.registry().drop_machine(&store.id, TillId(1)).await.unwrap();
+        // The store learns of the drop, and then reports that no till is running.
         store.check_in().await;
+        store.check_in().await;
+        store.set_line(false).await;
         till.work().await;
+        till.shows(None);
     });
 }
 
@@ -390,6 +395,7 @@ fn a_till_whose_clock_was_400_days_ahead_sells_again_once_it_is_corrected() {
         chain.clock = Clock::by_hand(right.now());
         let till = chain.till(&store, 1).await;
         till.open(MANAGER).await.unwrap();
+        till.set_line(false).await;
         chain.pass(TimeDelta::days(400));
         till.close().await;
         till.shows(Some(("overdue", Refused)));

@@ -11,7 +11,7 @@ use exchange::commands::{ExchangeCommand, Opened};
 use exchange::settings::Settings as Partners;
 use link::bell::Bell;
 use messages::v1::exchange::Intake;
-use migrations::database::Location;
+use migrations::database::{Database, Location};
 use processing::commands::AccountsCommand;
 use processing::intake::Customers;
 use processing::keeper::{Keeper, Making};
@@ -36,7 +36,7 @@ pub fn all() -> Vec<Feature<Ground>> {
         Feature::new(catalogue).commands::<CatalogueCommand>(),
         Feature::new(accounts).commands::<AccountsCommand>().section::<AccountsPort>("accounts_port"),
         Feature::new(partners).commands::<ExchangeCommand<AtOffice>>().section::<Partners>("exchange"),
-        licence::authority::feature(),
+        Feature::new(licensing).commands::<licence::commands::Command>(),
     ]
 }
 
@@ -61,7 +61,7 @@ fn trade(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
 }
 
 /// `catalogue/publisher` is the only writer of items, barcode rules, operators and till settings. It only acts on
-/// request, so every process has one.
+/// request, so every process has one. `catalogue/prices` tells it when scheduled prices are due.
 fn catalogue(host: &mut Host, ground: &Ground) -> Grown {
     let trade = ground.trade.subscribe();
     let stores = move || trade.borrow().stores.iter().map(|store| store.code.clone()).collect();
@@ -79,6 +79,12 @@ fn partners(host: &mut Host, ground: &Ground) -> Grown {
     exchange::tree::grow(host, Arc::new(writers), ground.settings.does(ProcessRole::Root))
 }
 
+fn licensing(host: &mut Host, ground: &Ground) -> Grown {
+    let has_partners = host.sections.get::<Partners>().is_some_and(|partners| !partners.0.is_empty());
+    let modules = Vec::from_iter(has_partners.then(|| licence::documents::EXCHANGE.to_owned()));
+    licence::authority::grow(host, ground.settings.does(ProcessRole::Root).then_some(modules))
+}
+
 #[derive(Debug, clap::Args)]
 struct AtOffice {
     #[command(flatten)]
@@ -90,6 +96,12 @@ impl exchange::commands::Node for AtOffice {
         let settings = Partners::read(self.at.settings.as_deref(), office::PREFIX)?;
         let database = if create { self.at.open().await } else { self.at.existing().await }?;
         Ok(Opened { database, folder: self.at.folder()?, settings })
+    }
+
+    async fn open_to_read(&self) -> anyhow::Result<Opened> {
+        let settings = Partners::read(self.at.settings.as_deref(), office::PREFIX)?;
+        let reader = self.at.read_only().await?;
+        Ok(Opened { database: Database { writer: reader.clone(), reader }, folder: self.at.folder()?, settings })
     }
 
     async fn intake(&self, Opened { database, folder, .. }: &Opened) -> anyhow::Result<Arc<dyn Intake>> {

@@ -9,6 +9,7 @@ use dataserver::owner::{self, CatalogueSettings, Owner};
 use exchange::commands::{ExchangeCommand, Opened};
 use exchange::settings::Settings as Partners;
 use hq_node::intake::Writers;
+use licence::documents::{EXCHANGE, SCALES};
 use messages::v1::exchange::Intake;
 use migrations::ServerMigrator;
 use migrations::database::{Database, Location};
@@ -62,7 +63,10 @@ fn licensing(host: &mut Host, ground: &Ground) -> Grown {
     if !ground.parts.licensing {
         return Ok(None);
     }
-    licence::store::grow(host, &ground.parts.store, &ground.parts.tills, ground.above.clone())
+    let has_partners = host.sections.get::<Partners>().is_some_and(|partners| !partners.0.is_empty());
+    let modules = [(!ground.parts.scales.is_empty()).then_some(SCALES), has_partners.then_some(EXCHANGE)];
+    let modules = modules.into_iter().flatten().map(str::to_owned).collect();
+    licence::store::grow(host, &ground.parts.store, &ground.parts.tills, modules, ground.above.clone())
 }
 
 /// `catalogue/publisher` writes the items of a store that owns them.

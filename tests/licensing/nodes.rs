@@ -29,6 +29,7 @@ use messages::v1::catalogue::Role;
 use messages::v1::licence::NextShift;
 use messages::v1::till::{Counted, ItemChoice, TillCommand, TillReply};
 use migrations::database::Location;
+use program::settings::Sections;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use store_node::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
@@ -42,7 +43,7 @@ pub(super) const CASHIER: &str = "7";
 /// Not on the staff list, so with every right.
 pub(super) const MANAGER: &str = "1";
 const PIN: &str = "1234";
-const TOKEN: &str = "the token of every node";
+pub(super) const TOKEN: &str = "the token of every node";
 const RECONNECT: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(100));
 const PRICE: Money = Money::from_minor(8_990);
 
@@ -71,6 +72,8 @@ pub(super) struct Chain {
     pub(super) clock: Clock,
     pub(super) hq: HqNode,
     pub(super) folder: tempfile::TempDir,
+    /// Of the stores that are started from now on.
+    pub(super) sections: Sections,
     hub: MemoryHub,
 }
 
@@ -80,7 +83,7 @@ impl Chain {
         let (folder, hub) = (tempfile::tempdir().unwrap(), MemoryHub::new());
         let hq = HqNode::start_at(Settings::in_process(folder.path().join("hq")), clock.clone()).await.unwrap();
         hub.up("hq", hq.acceptor());
-        let chain = Chain { clock, hq, folder, hub };
+        let chain = Chain { clock, hq, folder, sections: Sections::default(), hub };
         if let Some(licence) = licence {
             chain.install(licence).await;
         }
@@ -133,7 +136,7 @@ impl Chain {
             kept: None,
             scales: Vec::new(),
             tills: (1..=tills).map(|till| format!("{id}/{till}")).collect(),
-            sections: Default::default(),
+            sections: self.sections.clone(),
             licensing: true,
         };
         let node = ServerNode::start(parts, store_node::features::all()).await.unwrap();

@@ -10,13 +10,12 @@ use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{Answer, LICENCE_CHECK_IN};
 use messages::codec::{from_body, to_body};
-use program::feature::{Feature, Grown, Host};
+use program::feature::{Grown, Host};
 use runtime::chore::Chore;
 use runtime::spec::Strategy;
 use tokio::sync::{OnceCell, Semaphore, watch};
 
 use crate::check_in::CheckIn;
-use crate::commands::Command;
 use crate::grace::Trouble;
 use crate::pool::Pool;
 use crate::registry::{Registry, RegistryError};
@@ -26,13 +25,10 @@ const REFRESH_EVERY: Duration = Duration::from_secs(2);
 /// More check-ins at once are refused, and their stores try again.
 const CHECK_INS_MAX: usize = 512;
 
-pub fn feature<N>() -> Feature<N> {
-    Feature::new(|host, _| grow(host)).commands::<Command>()
-}
-
-fn grow(host: &mut Host) -> Grown {
+/// `modules` are those that the head office's settings switch on, or `None` in a process that does not run them.
+pub fn grow(host: &mut Host, modules: Option<Vec<String>>) -> Grown {
     let registry = Registry::new(host.database.clone(), host.clock.clone());
-    let authority = Authority { registry, trouble: watch::Sender::default(), started: Arc::default() };
+    let authority = Authority { registry, modules, trouble: watch::Sender::default(), started: Arc::default() };
     let (next, room) = (host.answer.clone(), Semaphore::new(CHECK_INS_MAX));
     host.answer = Arc::new(CheckIns { authority: authority.clone(), next, room });
     let pages = crate::pages::pages(authority.clone());
@@ -45,6 +41,7 @@ fn grow(host: &mut Host) -> Grown {
 #[derive(Clone)]
 pub(crate) struct Authority {
     registry: Registry,
+    modules: Option<Vec<String>>,
     pub(crate) trouble: watch::Sender<Option<Trouble>>,
     started: Arc<OnceCell<()>>,
 }
@@ -52,7 +49,7 @@ pub(crate) struct Authority {
 impl Authority {
     /// The registry, once it has recorded this process's start.
     pub(crate) async fn registry(&self) -> Result<&Registry, RegistryError> {
-        self.started.get_or_try_init(|| self.registry.start()).await?;
+        self.started.get_or_try_init(|| self.registry.start(self.modules.as_deref())).await?;
         Ok(&self.registry)
     }
 

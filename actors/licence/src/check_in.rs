@@ -10,7 +10,8 @@ use crate::signed::Signed;
 /// Per store.
 pub const MACHINES_MAX: usize = 1_000;
 const PRODUCTS_MAX: usize = 16;
-/// For names of machines and products.
+const MODULES_MAX: usize = 16;
+/// For names of machines, products and modules.
 pub const NAME_BYTES_MAX: usize = 100;
 
 /// Sent every minute. Safe to repeat.
@@ -26,12 +27,16 @@ pub struct CheckIn {
     /// All the store's tills, including those that are off. Granted while no other store needs the seats.
     pub wanted: Seats,
     pub machines: Vec<Machine>,
+    /// The retail modules that the store's settings switch on.
+    pub modules: Vec<String>,
 }
 
 impl CheckIn {
     pub fn is_within_limits(&self) -> bool {
         self.machines.len() <= MACHINES_MAX
             && self.machines.iter().all(|machine| machine.name.len().max(machine.product.len()) <= NAME_BYTES_MAX)
+            && self.modules.len() <= MODULES_MAX
+            && self.modules.iter().all(|module| module.len() <= NAME_BYTES_MAX)
             && is_plausible(&self.needed)
             && is_plausible(&self.wanted)
     }

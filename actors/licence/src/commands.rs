@@ -23,15 +23,15 @@ use crate::registry::{Registry, RegistryError};
 use crate::signed::{FILE_BYTES_MAX, Signed};
 use crate::{banner, tables};
 
-#[derive(Subcommand)]
-pub(crate) enum Command {
+#[derive(Debug, Subcommand)]
+pub enum Command {
     /// Install the chain's licence and see who uses its seats.
     #[command(subcommand, alias = "license")]
     Licence(Action),
 }
 
-#[derive(Subcommand)]
-pub(crate) enum Action {
+#[derive(Debug, Subcommand)]
+pub enum Action {
     /// Show the chain id, the licence and the use of its seats.
     Status {
         /// Exit with status 1 if the licence needs attention.

@@ -16,6 +16,11 @@ use crate::time::{DAY_MS, start_ms};
 /// The product of a retail till.
 pub const RETAIL: &str = "store";
 pub const PRODUCTS: [&str; 3] = [RETAIL, "service", "show"];
+/// The module of a store that has label scales in its settings.
+pub const SCALES: &str = "scales";
+/// The module of a store or head office that has exchange partners in its settings.
+pub const EXCHANGE: &str = "exchange";
+pub const RETAIL_MODULES: [&str; 2] = [SCALES, EXCHANGE];
 /// How many tills a single store runs without a licence and without a banner.
 pub const FREE_TILLS: u32 = 2;
 pub(crate) const OFFLINE_DAYS_MIN: u16 = 30;
@@ -58,7 +63,14 @@ pub enum AfterGrace {
 pub struct Entitlement {
     pub seats: u32,
     pub overage_percent: u16,
-    pub modules: BTreeSet<String>,
+    /// `None`: all of them.
+    pub modules: Option<BTreeSet<String>>,
+}
+
+impl Entitlement {
+    pub(crate) fn includes<'a>(&self, modules: impl IntoIterator<Item = &'a String>) -> bool {
+        self.modules.as_ref().is_none_or(|bought| modules.into_iter().all(|module| bought.contains(module)))
+    }
 }
 
 impl Licence {
@@ -79,7 +91,7 @@ impl Licence {
 
     pub fn covers(&self, product: &str, modules: &[String]) -> Result<(), Reason> {
         let bought = self.products.get(product).ok_or(Reason::NoProduct)?;
-        if modules.iter().all(|module| bought.modules.contains(module)) { Ok(()) } else { Err(Reason::NoModule) }
+        if bought.includes(modules) { Ok(()) } else { Err(Reason::NoModule) }
     }
 
     /// Whether it may replace `current` in the chain whose head office has the key `authority`. The same licence may.
@@ -107,6 +119,8 @@ pub struct Allotment {
     /// `None`: the chain never had a licence, and `seats` sets no limit.
     pub licence_serial: Option<u64>,
     pub removed_ms: Option<i64>,
+    /// When grace began, if this store or the head office uses a module that was not bought.
+    pub module_grace_ms: Option<i64>,
     pub issued_ms: i64,
     /// No lease may run past this.
     pub until_ms: i64,

@@ -74,3 +74,9 @@ pub fn trouble(licence: &Licence, removed_ms: Option<i64>, confirmed_ms: i64, no
     });
     Trouble::worst([removed, expiry, overdue].into_iter().flatten())
 }
+
+/// The ladder for a module that has been in use without a licence from `since_ms`.
+pub(crate) fn of_module(licence: &Licence, since_ms: Option<i64>, now_ms: i64) -> Option<Trouble> {
+    let day = now_ms.saturating_sub(since_ms?).max(0) / DAY_MS;
+    Some(Trouble::on_day(Reason::NoModule, day, licence.grace_days, licence.after_grace))
+}

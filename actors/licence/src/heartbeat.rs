@@ -53,6 +53,7 @@ pub struct Reply {
     pub grant: Grant,
     /// Without a seat it ends when it begins, and only tells the store's time.
     pub lease: Signed<Lease>,
+    /// [`Reason::Overdue`]: a seat is probably free, but the head office cannot be asked.
     pub refusal: Option<Reason>,
 }
 
@@ -88,8 +89,10 @@ impl Terms {
     pub(crate) fn may_replace(&self, current: Option<&Terms>) -> Result<(), Reason> {
         let held = current.and_then(|current| current.licence.as_ref());
         let Some(licence) = &self.licence else { return held.map_or(Ok(()), |_| Err(Reason::Removed)) };
-        licence.may_replace(held, &self.grant.authority)?;
-        match current.filter(|current| current.grant.authority == self.grant.authority) {
+        // A head office that was set up anew is another chain to the vendor, whose serials may start again.
+        let current = current.filter(|current| current.grant.authority == self.grant.authority);
+        licence.may_replace(current.and(held), &self.grant.authority)?;
+        match current {
             Some(current) if self.allotment.serial < current.allotment.serial => Err(Reason::Older),
             _ => Ok(()),
         }
@@ -97,9 +100,12 @@ impl Terms {
 
     /// What is wrong for all the store's tills at the trusted time `now_ms`.
     pub(crate) fn trouble(&self, now_ms: i64) -> Option<Trouble> {
-        let Allotment { removed_ms, issued_ms, remark, .. } = self.allotment;
+        let Allotment { removed_ms, module_grace_ms, issued_ms, remark, .. } = self.allotment;
         match &self.licence {
-            Some(licence) => grace::trouble(licence, removed_ms, issued_ms, now_ms),
+            Some(licence) => {
+                let ladder = grace::trouble(licence, removed_ms, issued_ms, now_ms);
+                Trouble::worst(ladder.into_iter().chain(grace::of_module(licence, module_grace_ms, now_ms)))
+            }
             None => (remark == Some(Reason::Unlicensed)).then(|| Trouble::new(Reason::Unlicensed, Stage::Marked)),
         }
     }

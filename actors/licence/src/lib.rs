@@ -15,7 +15,7 @@
 pub mod authority;
 mod banner;
 pub mod check_in;
-mod commands;
+pub mod commands;
 pub mod documents;
 pub mod fingerprint;
 pub mod grace;

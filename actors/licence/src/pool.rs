@@ -1,5 +1,6 @@
 //! The head office's pool of seats, as pure rules. Each works on the pool and at most one store's share.
 
+mod modules;
 mod recount;
 mod share;
 
@@ -49,14 +50,26 @@ pub struct Pool {
     time: TrustedTime,
     checkpoint: Checkpoint,
     totals: Totals,
+    modules: modules::Modules,
     recount: recount::Recount,
     store_drops_ms: Vec<i64>,
 }
 
 impl Pool {
     pub fn new(key: SecretKey) -> Pool {
-        let (time, checkpoint, totals, recount, store_drops_ms) = Default::default();
-        Pool { key, licence: None, terms: None, removed_ms: None, time, checkpoint, totals, recount, store_drops_ms }
+        let (time, checkpoint, totals, modules, recount, store_drops_ms) = Default::default();
+        Pool {
+            key,
+            licence: None,
+            terms: None,
+            removed_ms: None,
+            time,
+            checkpoint,
+            totals,
+            modules,
+            recount,
+            store_drops_ms,
+        }
     }
 
     /// Call after loading. A licence that fails the check is discarded; the stores bring their copies back.
@@ -106,12 +119,14 @@ impl Pool {
             return self.needs_licence().then_some(Trouble::new(Reason::Unlicensed, Stage::Marked));
         };
         let short = self.totals.products.iter().filter(|(product, usage)| usage.waiting > self.free(product));
+        let lacks_sites = self.totals.uncovered > 0 || terms.sites.is_some_and(|sites| self.totals.stores > sites);
         let reasons = short
             .map(|(product, _)| terms.covers(product, &[]).err().unwrap_or(Reason::NoSeat))
-            .chain((self.totals.uncovered > 0).then_some(Reason::TooManyStores))
+            .chain(lacks_sites.then_some(Reason::TooManyStores))
             .chain(self.recount.expected.map(|_| Reason::Recounting));
         let ladder = grace::trouble(terms, self.removed_ms, self.now_ms(), self.now_ms());
-        Trouble::worst(reasons.map(|reason| Trouble::new(reason, Stage::Administrator)).chain(ladder))
+        let module = grace::of_module(terms, self.modules.grace_ms, self.now_ms());
+        Trouble::worst(reasons.map(|reason| Trouble::new(reason, Stage::Administrator)).chain(ladder).chain(module))
     }
 
     fn needs_licence(&self) -> bool {
@@ -129,6 +144,7 @@ impl Pool {
         }
         self.recount.shift(time.now_ms() - self.now_ms());
         (self.licence, self.terms, self.removed_ms, self.time) = (Some(licence.clone()), Some(terms), None, time);
+        self.review_modules();
         Ok(())
     }
 
@@ -172,6 +188,7 @@ impl Pool {
         self.end_recount_if_done();
         self.allot(share, report);
         share.key = Some(report.store_key);
+        share.modules.clone_from(&report.modules);
         let dropped = std::mem::take(&mut share.dropped);
         let machines: Vec<_> = report.machines.iter().filter(|each| !dropped.contains(&each.till)).cloned().collect();
         let is_due = share.until_ms.is_none_or(|until_ms| until_ms <= self.allotment_end_ms() - RENEW_EVERY_MS)
@@ -181,6 +198,7 @@ impl Pool {
             self.renew(share);
         }
         self.count(share, u32::saturating_add);
+        self.review_modules();
 
         let allotment = Signed::new(&self.allotment(share, report), &self.key);
         Grant { authority, licence: self.licence.clone(), allotment, dropped }
@@ -253,6 +271,7 @@ impl Pool {
             serial: share.serial,
             licence_serial: self.terms().map(|terms| terms.serial),
             removed_ms: self.removed_ms,
+            module_grace_ms: self.module_grace_ms(share),
             issued_ms: self.now_ms(),
             until_ms: share.until_ms.unwrap_or_default(),
             seats: share.products.iter().map(|(product, usage)| (product.clone(), usage.allotted)).collect(),
@@ -303,6 +322,7 @@ impl Pool {
         self.count(share, u32::saturating_sub);
         // The serial keeps the store's last allotment from looking like a forgotten one.
         *share = Share { serial: self.next_revision(), ..Share::new(share.store.clone()) };
+        self.review_modules();
         self.end_recount_if_done();
     }
 

@@ -62,9 +62,13 @@ impl Registry {
         Ok(shares(&self.database.reader, found.order_by_asc(Column::Store).limit(limit)).await?)
     }
 
-    pub async fn start(&self) -> Outcome<()> {
+    /// `modules` are the head office's own, or `None` from a process that does not run them.
+    pub async fn start(&self, modules: Option<&[String]>) -> Outcome<()> {
         let start = |pool: &mut Pool| {
             pool.start();
+            if let Some(modules) = modules {
+                pool.set_modules(modules);
+            }
             Ok(())
         };
         self.change_pool(start).await.map(drop)
@@ -134,8 +138,9 @@ impl Registry {
         state::lock(&transaction, POOL, &initial).await?;
         let mut pool = state::load(&transaction, POOL).await?.map_or(initial, Pool::verified);
         pool.tick(self.clock.now_ms());
-        let lapsed = Entity::find().filter(Column::UntilMs.lt(pool.lapsed_before_ms())).limit(SWEPT_MAX);
-        for mut share in shares(&transaction, lapsed).await? {
+        // Without the order, PostgreSQL may scan every store instead of using the index.
+        let lapsed = Entity::find().filter(Column::UntilMs.lt(pool.lapsed_before_ms())).order_by_asc(Column::UntilMs);
+        for mut share in shares(&transaction, lapsed.limit(SWEPT_MAX)).await? {
             pool.sweep(&mut share);
             save(&transaction, &share).await?;
         }

@@ -34,11 +34,18 @@ use leases::Leases;
 /// How long a till that would be refused waits for the head office: half of what it waits for its store.
 const APPEAL_WITHIN: Duration = Duration::from_millis(1_500);
 
-/// `tills` are the names of those that are configured or enrolled.
-pub fn grow(host: &mut Host, store: &StoreId, tills: &[String], above: ActorRef<Question>) -> Grown {
+/// `tills` are the names of those that are configured or enrolled. `modules` are those that the settings switch on.
+pub fn grow(
+    host: &mut Host,
+    store: &StoreId,
+    tills: &[String],
+    modules: Vec<String>,
+    above: ActorRef<Question>,
+) -> Grown {
     let agent = Agent {
         store: store.clone(),
         expected: Arc::new(numbers(tills)),
+        modules,
         clock: host.clock.clone(),
         above,
         leases: StateFile::open(&host.folder),
@@ -79,6 +86,7 @@ fn numbers(names: &[String]) -> BTreeSet<TillId> {
 pub struct Agent {
     store: StoreId,
     expected: Arc<BTreeSet<TillId>>,
+    modules: Vec<String>,
     clock: Clock,
     above: ActorRef<Question>,
     leases: Arc<StateFile<Leases>>,
@@ -107,11 +115,13 @@ impl Agent {
             return attempt.outcome.clone();
         }
         let (began, demand) = (Instant::now(), self.demand());
-        last.insert(Attempt { began, demand, outcome: self.ask_head_office().await }).outcome.clone()
+        let outcome = self.ask_head_office().await;
+        self.leases.lock().is_cut_off = outcome.is_err();
+        last.insert(Attempt { began, demand, outcome }).outcome.clone()
     }
 
     async fn ask_head_office(&self) -> Result<(), RequestError> {
-        let mut check_in = self.leases.lock().check_in(&self.expected, self.clock.now_ms());
+        let mut check_in = self.leases.lock().check_in(&self.expected, &self.modules, self.clock.now_ms());
         // A restart must not bring back seats that were released.
         check_in.release.take_if(|_| !self.leases.is_saved());
         let answer = put(&self.above, LICENCE_CHECK_IN, to_body(&check_in), ASK_WITHIN).await?;

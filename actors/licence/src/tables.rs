@@ -35,11 +35,15 @@ pub(crate) fn terms(words: &Words, licence: &Licence) -> Facts {
             percent => format!("{} + {percent}%", words.count(bought.seats)),
         };
         facts.push((label("terms-seats"), seats));
-        if !bought.modules.is_empty() {
-            facts.push((label("terms-modules"), Vec::from_iter(bought.modules.iter().cloned()).join(", ")));
-        }
+        let listed = bought.modules.as_ref().map(|listed| modules(words, listed));
+        facts.push((label("terms-modules"), listed.unwrap_or_else(|| words.say("terms-all-modules"))));
     }
     facts
+}
+
+fn modules<'a>(words: &Words, names: impl IntoIterator<Item = &'a String>) -> String {
+    let names: Vec<_> = names.into_iter().map(String::as_str).collect();
+    if names.is_empty() { words.say("terms-no-modules") } else { names.join(", ") }
 }
 
 pub(crate) fn chain(words: &Words, pool: &Pool, zone: FixedOffset) -> Facts {
@@ -48,6 +52,7 @@ pub(crate) fn chain(words: &Words, pool: &Pool, zone: FixedOffset) -> Facts {
         (words.say("pool-time"), words.time(pool.now_ms(), zone)),
         (words.say("pool-stores"), words.count(pool.totals().stores)),
         (words.say("pool-machines"), words.count(pool.totals().tills)),
+        (words.say("pool-modules"), modules(words, pool.modules_in_use())),
     ]
 }
 
@@ -78,6 +83,7 @@ pub(crate) fn stores(words: &Words, shares: &[Share], zone: FixedOffset) -> Tabl
         .summed()
         .count("without_seat", |share| sum(share, |usage| usage.waiting))
         .summed()
+        .text("modules", |share| modules(words, &share.modules))
         .text("last_seen", |share| words.time(share.renewed_ms, zone))
         .text("allotted_until", |share| match share.is_uncovered {
             true => words.say("pool-uncovered"),

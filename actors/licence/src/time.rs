@@ -26,6 +26,8 @@ pub struct TrustedTime {
     now_ms: i64,
     /// The last reading of the node's clock.
     clock_ms: i64,
+    /// The highest reading, unless the clock was since set back by more than a day.
+    peak_ms: i64,
 }
 
 impl TrustedTime {
@@ -36,7 +38,12 @@ impl TrustedTime {
     /// Takes a reading of the node's clock and returns the trusted time. A clock that is wrong still tells how much
     /// time passes, so setting it back does not even pause a licence.
     pub fn tick(&mut self, clock_ms: i64) -> i64 {
-        let step_ms = clock_ms.saturating_sub(self.clock_ms).clamp(0, STEP_MS_MAX);
+        // Two processes whose clocks differ take turns here. The difference is not time that has passed.
+        let from_ms = if clock_ms >= self.peak_ms { self.peak_ms } else { self.clock_ms };
+        let step_ms = clock_ms.saturating_sub(from_ms).clamp(0, STEP_MS_MAX);
+        if !(0..=DAY_MS).contains(&self.peak_ms.saturating_sub(clock_ms)) {
+            self.peak_ms = clock_ms;
+        }
         let behind_ms = self.now_ms.saturating_sub(clock_ms);
         if behind_ms > SKEW_MS {
             // A step that nearly closes the gap is someone correcting the clock.
@@ -67,6 +74,11 @@ impl TrustedTime {
             self.now_ms = agreed_ms;
         }
         self.witness(signed_ms);
+    }
+
+    /// How far a clock with a wrong date has carried this time past one that was just [confirmed](Self::confirm).
+    pub(crate) fn lead_ms(&self, signed_ms: i64) -> i64 {
+        if self.clock_ms.saturating_sub(signed_ms) > DAY_MS { self.now_ms.saturating_sub(signed_ms) } else { 0 }
     }
 
     /// Whether the clock has moved by a minute or more, either way, since the last tick.

@@ -57,6 +57,7 @@ impl Office {
         let machine =
             |till| Machine { till: TillId(till), product: product(), name: name(till), seen_ms: 1, has_seat: true };
         let report = CheckIn {
+            modules: Vec::new(),
             store_key: SecretKey([1; 32]).public(),
             licence: None,
             allotment: None,

@@ -13,6 +13,7 @@ column-seats-seen = Last seen
 column-seats-state = State
 seats-seated = has a seat
 seats-running = running
+seats-provisional = waiting for the head office
 seats-refused = refused ({ $code })
 seats-off = offline
 seats-drop = Drop a machine

@@ -13,6 +13,7 @@ column-seats-seen = Последняя связь
 column-seats-state = Состояние
 seats-seated = занимает место
 seats-running = работает
+seats-provisional = ждёт ответа центрального офиса
 seats-refused = отказано ({ $code })
 seats-off = не на связи
 seats-drop = Отвязать компьютер

@@ -13,6 +13,7 @@ column-seats-seen = Останній зв’язок
 column-seats-state = Стан
 seats-seated = займає місце
 seats-running = працює
+seats-provisional = чекає на відповідь центрального офісу
 seats-refused = відмовлено ({ $code })
 seats-off = не на зв’язку
 seats-drop = Відв’язати комп’ютер

@@ -12,12 +12,12 @@ use clap::{Args, value_parser};
 use runtime::clock::Clock;
 
 use crate::check_in::NAME_BYTES_MAX;
-use crate::documents::{AfterGrace, Entitlement, Licence, PRODUCTS};
+use crate::documents::{AfterGrace, Entitlement, Licence, PRODUCTS, RETAIL, RETAIL_MODULES};
 use crate::keys::{SecretKey, vendor_keys};
 use crate::signed::{FILE_BYTES_MAX, Signed};
 
-#[derive(Args)]
-pub(crate) struct Keygen {
+#[derive(Debug, Args)]
+pub struct Keygen {
     /// Where to write the secret key. The file must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -34,8 +34,8 @@ impl Keygen {
     }
 }
 
-#[derive(Args)]
-pub(crate) struct Issue {
+#[derive(Debug, Args)]
+pub struct Issue {
     /// The secret key from `licence keygen`.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
@@ -51,7 +51,7 @@ pub(crate) struct Issue {
     /// Seats of a product: store, service or show. Repeat for each product.
     #[arg(long, value_name = "PRODUCT=SEATS", required = true, value_parser = of_product)]
     seats: Vec<(String, String)>,
-    /// A module of a product. Repeat for each module.
+    /// Limit a product to the modules named; all by default. For store: scales, exchange or none. Repeat for each.
     #[arg(long, value_name = "PRODUCT=MODULE", value_parser = of_product)]
     module: Vec<(String, String)>,
     /// Extra seats that may be used, rounded down.
@@ -89,6 +89,9 @@ impl Issue {
         if !vendor_keys().contains(&key.public()) {
             writeln!(std::io::stderr(), "warning: this build does not trust the key, and will refuse the licence")?;
         }
+        if licence.chain.is_none() {
+            writeln!(std::io::stderr(), "warning: without --chain, any number of head offices can use the licence")?;
+        }
         if licence.has_expired(clock.now_ms()) {
             writeln!(std::io::stderr(), "warning: the licence has already expired")?;
         }
@@ -107,7 +110,12 @@ impl Issue {
         }
         for (product, module) in &self.module {
             let bought = products.get_mut(product).with_context(|| format!("{module} needs --seats for {product}"))?;
-            bought.modules.insert(module.clone());
+            let listed = bought.modules.get_or_insert_default();
+            if module != "none" {
+                let is_known = product != RETAIL || RETAIL_MODULES.contains(&module.as_str());
+                ensure!(is_known, "{RETAIL} has no module {module}: use {} or none", RETAIL_MODULES.join(", "));
+                listed.insert(module.clone());
+            }
         }
         Ok(products)
     }

@@ -47,6 +47,7 @@ pub struct Share {
     pub is_uncovered: bool,
     pub products: BTreeMap<String, Usage>,
     pub machines: Vec<Machine>,
+    pub modules: Vec<String>,
     pub(super) key: Option<PublicKey>,
     pub(super) serial: u64,
     /// Machines that the store has yet to be told to forget.
@@ -63,6 +64,7 @@ impl Share {
             is_uncovered: false,
             products,
             machines,
+            modules: Vec::new(),
             key: None,
             serial: 0,
             dropped,
@@ -85,6 +87,8 @@ pub struct Totals {
     pub absent: u32,
     pub tills: u32,
     pub products: BTreeMap<String, Usage>,
+    /// How many stores use each module.
+    pub modules: BTreeMap<String, u32>,
 }
 
 impl Totals {
@@ -109,5 +113,10 @@ impl Totals {
             total.waiting = combine(total.waiting, usage.waiting);
         }
         self.products.retain(|_, total| *total != Usage::default());
+        for module in &share.modules {
+            let stores = self.modules.entry(module.clone()).or_default();
+            *stores = combine(*stores, 1);
+        }
+        self.modules.retain(|_, stores| *stores > 0);
     }
 }

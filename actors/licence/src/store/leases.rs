@@ -22,9 +22,14 @@ const FORGET_AFTER_MS: i64 = 90 * DAY_MS;
 pub struct Leases {
     key: SecretKey,
     time: TrustedTime,
+    /// Taken off `time`, so that a wrong date on this server does not reach its tills.
+    lead_ms: i64,
+    /// The last check-in failed.
+    #[serde(skip)]
+    pub(super) is_cut_off: bool,
     pub(super) terms: Option<Terms>,
     pub(super) machines: Vec<Entry>,
-    /// Tills that do not count until they are heard from again, even if the settings still name them.
+    /// Tills that leave room for a new one until they are heard from again, even if the settings still name them.
     dropped: BTreeSet<TillId>,
 }
 
@@ -43,6 +48,8 @@ pub(super) enum State {
     Seated,
     /// Without a seat, and not refused: there is no licence, or seats cannot be counted now.
     Running,
+    /// Counts on a seat that was spare when the head office last answered.
+    Provisional,
     Refused(Reason),
     Off,
 }
@@ -50,14 +57,14 @@ pub(super) enum State {
 impl Default for Leases {
     fn default() -> Leases {
         let (key, time) = (SecretKey::generate(), TrustedTime::default());
-        Leases { key, time, terms: None, machines: Vec::new(), dropped: BTreeSet::new() }
+        Leases { key, time, lead_ms: 0, is_cut_off: false, terms: None, machines: Vec::new(), dropped: BTreeSet::new() }
     }
 }
 
 impl Leases {
     /// Frees the seats of silent machines and returns the trusted time. Every decision begins with it.
     pub(super) fn sweep(&mut self, clock_ms: i64) -> i64 {
-        let now_ms = self.time.tick(clock_ms);
+        let now_ms = self.time.tick(clock_ms) - self.lead_ms;
         self.machines.retain_mut(|machine| {
             // The head office may have corrected a time that was far ahead.
             machine.seen_ms = machine.seen_ms.min(now_ms);
@@ -93,7 +100,8 @@ impl Leases {
             issued_ms: now_ms,
             until_ms: if state == State::Seated { allotment.until_ms.min(now_ms + LEASE_MS) } else { now_ms },
         };
-        Some(Reply { grant: grant.clone(), lease: Signed::new(&lease, &self.key), refusal: state.refusal() })
+        let refusal = if state == State::Provisional { Some(Reason::Overdue) } else { state.refusal() };
+        Some(Reply { grant: grant.clone(), lease: Signed::new(&lease, &self.key), refusal })
     }
 
     fn decide(&self, beat: &Heartbeat, now_ms: i64) -> State {
@@ -101,11 +109,17 @@ impl Leases {
             return State::Off;
         }
         let Some(terms @ Terms { licence: Some(licence), allotment, .. }) = &self.terms else { return State::Running };
-        let is_free = seats_of(&self.in_use(), &beat.product) < seats_of(&allotment.seats, &beat.product);
+        let of_product = |seats: &Seats| seats_of(seats, &beat.product);
+        let is_free = of_product(&self.in_use()) < of_product(&allotment.seats);
+        let was_spare = of_product(&self.count(|state| state == State::Provisional)) < of_product(&allotment.spare);
         match licence.covers(&beat.product, &beat.modules) {
             Err(reason) => State::Refused(reason),
             Ok(()) if is_free && now_ms < allotment.until_ms && self.machines.len() < MACHINES_MAX => State::Seated,
-            Ok(()) => terms.shortage(now_ms).map_or(State::Running, State::Refused),
+            Ok(()) => match terms.shortage(now_ms) {
+                Some(Reason::NoSeat) if self.is_cut_off && was_spare => State::Provisional,
+                Some(reason) => State::Refused(reason),
+                None => State::Running,
+            },
         }
     }
 
@@ -155,10 +169,11 @@ impl Leases {
     }
 
     /// Asks for seats for `expected` tills too, so that they can start while the line to the head office is down.
-    pub fn check_in(&mut self, expected: &BTreeSet<TillId>, clock_ms: i64) -> CheckIn {
+    pub fn check_in(&mut self, expected: &BTreeSet<TillId>, modules: &[String], clock_ms: i64) -> CheckIn {
         self.sweep(clock_ms);
         let mut wanted = self.count(|_| true);
-        let unseen = expected.difference(&self.dropped).filter(|till| !self.knows(**till));
+        // Dropped ones too: their replacements will need the seats.
+        let unseen = expected.iter().filter(|till| !self.knows(**till));
         for _ in unseen.take(MACHINES_MAX.saturating_sub(self.machines.len())) {
             *wanted.entry(RETAIL.to_owned()).or_default() += 1;
         }
@@ -182,6 +197,7 @@ impl Leases {
             needed: self.needed(),
             wanted,
             machines: self.machines.iter().map(machine).collect(),
+            modules: modules.to_vec(),
         }
     }
 
@@ -194,6 +210,7 @@ impl Leases {
         }
         terms.may_replace(self.terms.as_ref())?;
         self.time.confirm(terms.allotment.issued_ms, clock_ms, DAY_MS);
+        self.lead_ms = self.time.lead_ms(terms.allotment.issued_ms);
         self.terms = Some(terms);
         for till in dropped {
             self.drop_till(till);

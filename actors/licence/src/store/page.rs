@@ -92,6 +92,7 @@ fn machines<R>(page: &Page<R, Agent>, leases: &Leases) -> Section {
         .text("seats_state", |machine| match machine.state {
             State::Seated => page.say("seats-seated"),
             State::Running => page.say("seats-running"),
+            State::Provisional => page.say("seats-provisional"),
             State::Refused(reason) => page.words.with("seats-refused", [("code", reason.code().into())]),
             State::Off => page.say("seats-off"),
         })

@@ -70,6 +70,7 @@ impl Store {
             needed: retail(self.running),
             wanted: retail(self.tills),
             machines: (1..=self.tills).map(machine).collect(),
+            modules: Vec::new(),
         }
     }
 

@@ -61,7 +61,7 @@ proptest! {
 fn the_signed_text_is_canonical() {
     let text = concat!(
         r#"oslic1/licence/{"after_grace":"sell","chain":null,"customer":"Acme","expires":null,"grace_days":30,"#,
-        r#""issued":"2027-03-01","products":{"store":{"modules":[],"overage_percent":0,"seats":40}},"#,
+        r#""issued":"2027-03-01","products":{"store":{"modules":null,"overage_percent":0,"seats":40}},"#,
         r#""serial":7,"sites":null}"#,
     );
     assert_eq!(String::from_utf8_lossy(&bytes_of(&signed(&terms(7, 40)).to_file())[96..]), text);
@@ -94,7 +94,7 @@ fn a_file_survives_windows_and_mail() {
 fn entitlements_name_products_modules_and_overage() {
     let mut licence = terms(1, 10);
     let retail = licence.products.get_mut(RETAIL).unwrap();
-    (retail.overage_percent, retail.modules) = (25, ["scales".to_owned()].into());
+    (retail.overage_percent, retail.modules) = (25, Some(["scales".to_owned()].into()));
     assert_eq!([licence.ceiling(RETAIL), licence.ceiling("show")], [12, 0]);
     assert_eq!(licence.covers(RETAIL, &["scales".to_owned()]), Ok(()));
     assert_eq!(licence.covers(RETAIL, &["kitchen".to_owned()]), Err(Reason::NoModule));

@@ -21,7 +21,8 @@ use rand::{RngExt, SeedableRng};
 const START_MS: i64 = 1_800_000_000_000;
 
 fn terms(serial: u64, seats: u32) -> Licence {
-    let products = [(RETAIL.to_owned(), Entitlement { seats, ..Entitlement::default() })].into();
+    let products =
+        [(RETAIL.to_owned(), Entitlement { seats, modules: Some([].into()), ..Entitlement::default() })].into();
     Licence { serial, products, ..Licence::default() }
 }
 
@@ -46,7 +47,7 @@ impl Store {
 
     fn ask(&mut self, pool: &mut Pool, now_ms: i64) -> Grant {
         pool.tick(now_ms);
-        pool.check_in(&mut self.share, &self.leases.check_in(&[TillId(1)].into(), now_ms))
+        pool.check_in(&mut self.share, &self.leases.check_in(&[TillId(1)].into(), &[], now_ms))
     }
 
     fn accept(&mut self, grant: Grant, now_ms: i64) -> Result<(), Reason> {

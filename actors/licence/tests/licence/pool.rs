@@ -161,3 +161,33 @@ fn a_replaced_store_server_gets_its_seats_back() {
     chain.stores[0].saved = None;
     assert_eq!(chain.check_in(0), 3);
 }
+
+#[test]
+fn a_first_licence_leaves_seats_for_an_offline_store_and_warns_at_once_of_too_few_sites() {
+    let mut chain = Chain::unlicensed();
+    chain.stores[0].tills = 9;
+    chain.run(0, 2);
+    chain.run(1, 3);
+    chain.install(&terms(1, 5)).unwrap();
+    assert_eq!((chain.check_in(0), chain.reason()), (2, None));
+    chain.wait(20 * DAY_MS);
+    assert_eq!(chain.check_in(1), 3);
+    chain.install(&Licence { sites: Some(1), ..terms(2, 5) }).unwrap();
+    assert_eq!(chain.reason(), Some(Reason::TooManyStores));
+}
+
+#[test]
+fn a_module_of_the_head_office_concerns_every_store_and_a_restart_gives_no_new_grace() {
+    let mut bare = terms(1, 1);
+    bare.products.get_mut(RETAIL).unwrap().modules = Some([].into());
+    let (mut chain, exchange) = (Chain::new(&bare), ["exchange".to_owned()]);
+    let began_ms = Some(chain.clock_ms);
+    for (modules, grace_ms) in [(&exchange[..], began_ms), (&exchange[..], began_ms), (&[], None)] {
+        chain.pool.start();
+        chain.pool.set_modules(modules);
+        chain.wait(DAY_MS);
+        chain.run(0, 1);
+        assert_eq!(chain.stores[0].saved.as_ref().unwrap().1.module_grace_ms, grace_ms);
+        assert_eq!(chain.reason(), grace_ms.map(|_| Reason::NoModule));
+    }
+}

@@ -51,6 +51,17 @@ fn an_absurd_clock_only_counts_the_time_that_passes() {
 }
 
 #[test]
+fn two_processes_whose_clocks_differ_do_not_speed_time_up() {
+    let mut time = TrustedTime::default();
+    time.tick(day(2));
+    for minute in 0..=100 {
+        time.tick(day(0) + minute * MINUTE_MS);
+        time.tick(day(0) + (minute - 180) * MINUTE_MS);
+    }
+    assert_eq!(time.now_ms(), day(2) + 100 * MINUTE_MS);
+}
+
+#[test]
 fn a_store_recovers_from_a_clock_that_was_ahead_once_two_sources_agree() {
     let mut time = TrustedTime::default();
     time.tick(day(365));
