@@ -73,6 +73,8 @@ pub struct ItemChange {
     /// Applied after `price`. They include VAT.
     pub dated_prices: Vec<PriceChange>,
     pub vat: Option<VatRate>,
+    /// A rate that the file only suggests. It never replaces the one that an item has.
+    pub guessed_vat: Option<VatRate>,
     pub unit: Option<Unit>,
     /// The group's name; empty: none.
     pub group: Option<String>,

@@ -122,6 +122,17 @@ fn goods_are_not_sold_until_a_later_file_brings_their_price() {
 }
 
 #[test]
+fn a_guessed_rate_is_only_for_new_items() {
+    with_office(async |office| {
+        for rate in [10, 0] {
+            let guessed_vat = Some(VatRate::percent(rate));
+            office.take(&[ItemChange { name: Some("cap".into()), guessed_vat, ..priced("CAP", "7") }.into()]).await;
+            assert_eq!(office.catalogue().await, "cap 7.00 10% []");
+        }
+    });
+}
+
+#[test]
 fn a_net_price_is_never_sold_with_a_guessed_rate() {
     with_office(async |office| {
         let offer = [ItemChange { name: Some("cap".into()), price_excludes_vat: true, ..priced("CAP", "10") }.into()];

@@ -222,7 +222,7 @@ impl Goods<'_> {
             change.group = change.group.or_else(|| product.group.clone());
         }
         if staged.item.is_none() || staged.awaits_vat {
-            change.vat = change.vat.or(self.options.default_vat);
+            change.vat = change.vat.or(change.guessed_vat).or(self.options.default_vat);
             // A guessed rate must not become part of a price.
             staged.awaits_vat = change.vat.is_none() && (change.price_excludes_vat || change.name.is_none());
             if staged.awaits_vat && change.price_excludes_vat && change.price.take().is_some() {

@@ -73,7 +73,6 @@ impl<'a> Goods<'a> {
             name: line.text(3).or_else(|| line.text(4)),
             price: line.optional(5, "price")?,
             plu: line.optional(25, "PLU")?,
-            vat: line.optional(23, "tax group")?.and_then(|group| self.vat(group, line, sink)),
             marked: product_type.map(|kind| !UNMARKED_TYPES.contains(&kind) && line.field(52) != "1"),
             min_age: product_type.filter(|kind| ADULT_TYPES.contains(kind)).map(|_| ADULT_YEARS),
             discountable: flag(11),
@@ -82,6 +81,9 @@ impl<'a> Goods<'a> {
             ingredients: line.text(50),
             ..ItemChange::of(code)
         };
+        if let Some(group) = line.optional(23, "tax group")? {
+            self.set_vat(&mut item, group, line, sink);
+        }
         item.unit = match line.optional::<u32>(66, "unit")? {
             None | Some(0) => flag(1).map(|fractional| if fractional { Unit::Kilogram } else { Unit::Piece }),
             Some(2) => Some(Unit::Kilogram),
@@ -143,20 +145,25 @@ impl<'a> Goods<'a> {
         Ok(true)
     }
 
-    fn vat(&mut self, group: u32, line: &Line, sink: &mut dyn Sink) -> Option<VatRate> {
+    fn set_vat(&mut self, item: &mut ItemChange, group: u32, line: &Line, sink: &mut dyn Sink) {
         let configured = self.options.rate_of(group);
         let in_file = self.tax_groups.get(&group).map(|rate| rate.and_then(|code| self.rates.get(&code).copied()));
-        let (rate, remark) = match (in_file, configured) {
-            (Some(Some(rate)), _) if Some(rate) == configured => return configured,
-            (Some(Some(rate)), _) => (Some(rate), format!("has VAT {rate} only for this file")),
-            _ if group == 0 || self.options.tax_groups.contains_key(&group) => return configured,
-            (None, Some(_)) if self.options.dialect == super::Dialect::OneC => return configured,
-            (None, Some(rate)) => (Some(rate), format!("is not defined in the file; read as the usual VAT {rate}")),
-            _ => (None, "has no single known rate; its items keep their VAT".to_owned()),
+        let remark;
+        (item.vat, remark) = match (in_file, configured) {
+            (Some(Some(rate)), _) if Some(rate) == configured => (configured, None),
+            (Some(Some(rate)), _) => (Some(rate), Some(format!("has VAT {rate} only for this file"))),
+            _ if group == 0 || self.options.tax_groups.contains_key(&group) => (configured, None),
+            (None, Some(_)) if self.options.dialect == super::Dialect::OneC => (configured, None),
+            (None, Some(rate)) => {
+                item.guessed_vat = configured;
+                (None, Some(format!("is not defined; new items get the usual VAT {rate}, others keep theirs")))
+            }
+            _ => (None, Some("has no single known rate; its items keep their VAT".to_owned())),
         };
-        let advice = "set the option tax_groups, or dialect 1c for files of 1C";
-        self.remark(line, sink, format!("tax group {group} {remark} ({advice})"));
-        rate
+        if let Some(remark) = remark {
+            let advice = "set the option tax_groups, or dialect 1c for files of 1C";
+            self.remark(line, sink, format!("tax group {group} {remark} ({advice})"));
+        }
     }
 
     /// Report at its first line what may hold for every item of the file.

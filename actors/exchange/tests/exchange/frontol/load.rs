@@ -116,6 +116,8 @@ fn options_pick_the_enterprise_and_name_the_tax_groups() {
     );
     assert_oddities(&found.oddities, &[]);
     assert_oddities(&read(&lines).oddities, &[(4, "usual VAT 0"), (5, "several enterprises")]);
+    let guessed = ItemChange { price: "1".parse().ok(), guessed_vat: Some(VatRate::percent(0)), ..ItemChange::of("A") };
+    assert_eq!(read(&lines).records[0], guessed.into());
 }
 
 #[test]
