@@ -9,6 +9,9 @@ use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Statement,
 
 /// SQLite's limit on bound values per statement (PostgreSQL allows 65,535).
 pub(crate) const VARIABLES_MAX: usize = 32_766;
+/// Rows per insert for SQLite. The driver keeps its last 100 statements compiled, and one of thousands of rows would
+/// take megabytes without ever being used again.
+const INSERT_ROWS_MAX: usize = 64;
 
 /// Describes an insert or upsert. A row's values come in the order `key`, `new`, `add`, `replace`. Table and column
 /// names are constants in the source, never outside input.
@@ -80,19 +83,23 @@ pub(crate) async fn write(transaction: &DatabaseTransaction, shape: &Shape, valu
 }
 
 /// Like [`write`], as part of a batch of writes.
-pub(crate) async fn add(writes: &mut Writes<'_>, shape: &Shape, mut values: Vec<Value>) -> Result<(), DbErr> {
+pub(crate) async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
     let width = shape.columns().len();
     let backend = writes.transaction().get_database_backend();
     if backend == DbBackend::Postgres {
         return if values.is_empty() { Ok(()) } else { writes.add(by_columns(shape, values)?).await };
     }
-    let chunk = VARIABLES_MAX / width * width;
-    while !values.is_empty() {
-        let rest = values.split_off(values.len().min(chunk));
+    let mut values = values.into_iter();
+    while let count @ 1.. = (values.len() / width).min(INSERT_ROWS_MAX) {
         let mut rows = String::new();
-        places(&mut rows, backend, values.len() / width, width);
-        writes.add(Statement::from_sql_and_values(backend, shape.sql(&rows), values)).await?;
-        values = rest;
+        places(&mut rows, backend, count, width);
+        let insert = Statement::from_sql_and_values(backend, shape.sql(&rows), values.by_ref().take(count * width));
+        if count < INSERT_ROWS_MAX {
+            return writes.add(insert).await;
+        }
+        // Outside the batch a full insert always has the same text, so it is compiled once.
+        writes.flush().await?;
+        writes.transaction().execute_raw(insert).await?;
     }
     Ok(())
 }
