@@ -11,7 +11,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use migrations::database::Database;
 use migrations::entity::document_block;
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
+    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
 };
 
 use crate::chain::{Chain, signed};
@@ -73,6 +73,15 @@ pub(crate) async fn after<C: ConnectionTrait>(db: &C, peer: &str, sequence: u64)
     Ok(found)
 }
 
+/// Delete the archived documents of `peer` after `sequence`.
+pub(crate) async fn truncate<C: ConnectionTrait>(db: &C, peer: &str, sequence: u64) -> Result<(), DbErr> {
+    let Some(block) = first_after(db, peer, sequence).await? else { return Ok(()) };
+    document_block::Entity::delete_many().filter(blocks_after(peer, sequence)?).exec(db).await?;
+    let mut earlier = unpacked(&block)?;
+    earlier.retain(|numbered| numbered.place.sequence <= sequence);
+    keep(db, peer, &earlier, block.kept_ms).await
+}
+
 /// The chain at `sequence`, if that document is still kept.
 pub(crate) async fn chain_at<C: ConnectionTrait>(db: &C, peer: &str, sequence: u64) -> Result<Option<Chain>, DbErr> {
     let Some(before) = sequence.checked_sub(1) else { return Ok(Some(crate::chain::START)) };
@@ -121,15 +130,21 @@ async fn prune(database: &Database, whose: Whose, now: DateTime<Utc>) -> Result<
     Ok(old.exec(&database.writer).await?.rows_affected)
 }
 
+/// The blocks of `peer` that hold a document after `sequence`.
+fn blocks_after(peer: &str, sequence: u64) -> Result<Condition, DbErr> {
+    Ok(Condition::all()
+        .add(document_block::Column::Peer.eq(peer))
+        .add(document_block::Column::Channel.eq(i32::from(DOCUMENTS)))
+        .add(document_block::Column::SeqTo.gt(signed(sequence)?)))
+}
+
 async fn first_after<C: ConnectionTrait>(
     db: &C,
     peer: &str,
     sequence: u64,
 ) -> Result<Option<document_block::Model>, DbErr> {
     document_block::Entity::find()
-        .filter(document_block::Column::Peer.eq(peer))
-        .filter(document_block::Column::Channel.eq(i32::from(DOCUMENTS)))
-        .filter(document_block::Column::SeqTo.gt(signed(sequence)?))
+        .filter(blocks_after(peer, sequence)?)
         .order_by_asc(document_block::Column::SeqTo)
         .limit(1)
         .one(db)

@@ -288,6 +288,28 @@ pub(crate) async fn acknowledge(transaction: &DatabaseTransaction, acked: Place,
     Ok(noted)
 }
 
+/// Make the documents after `place` pending again: the node above no longer has them. Fails if one of them has left the
+/// archive.
+pub(crate) async fn unacknowledge(transaction: &DatabaseTransaction, place: Place) -> Result<(), DbErr> {
+    let (acked, mut last) = (heads(transaction).await?.acked, place.sequence);
+    while last < acked.sequence {
+        let documents = archive::after(transaction, archive::OWN, last).await?;
+        let end = documents.last().map(|numbered| numbered.place.sequence);
+        let whole = end.filter(|end| *end == last + documents.len() as u64);
+        last = whole.ok_or_else(|| DbErr::RecordNotFound(format!("the archive has a gap after document {last}")))?;
+        let rows = documents.into_iter().map(|numbered| row(numbered.place, numbered.document));
+        outbox::Entity::insert_many(rows.collect::<Result<Vec<_>, _>>()?).exec_without_returning(transaction).await?;
+    }
+    archive::truncate(transaction, archive::OWN, place.sequence).await?;
+    out_head::Entity::update_many()
+        .col_expr(out_head::Column::AckedSeq, Expr::value(signed(place.sequence)?))
+        .col_expr(out_head::Column::AckedChain, Expr::value(place.chain.to_vec()))
+        .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)))
+        .exec(transaction)
+        .await?;
+    Ok(())
+}
+
 /// Rebase the outbox onto `place`, the end of our history at the node above. Pending documents are renumbered to follow
 /// it; on a till their origin chain is recomputed too.
 pub(crate) async fn rebase(

@@ -47,6 +47,11 @@ pub(crate) async fn nothing_is_missing(database: &Database, restore: Option<&dyn
     transaction.commit().await
 }
 
+/// Whether a recovery was interrupted and waits to be resumed.
+pub(crate) async fn is_begun(database: &Database) -> Result<bool, DbErr> {
+    Ok(recovery::Entity::find_by_id(i32::from(DOCUMENTS)).one(&database.reader).await?.is_some())
+}
+
 /// The progress of a recovery.
 pub(crate) struct Recovery {
     peer: String,

@@ -53,6 +53,8 @@ pub enum Incident {
         "replaced: another machine has taken the place of this {whose}: if this is the right one, trust it at the node above"
     )]
     Superseded { whose: String },
+    #[error("fork: {whose} has the history of another machine of this name, and the documents that both keep differ")]
+    Diverged { whose: String },
     #[error("not kept: {whose} wants back what follows document {after}, which is not kept here")]
     NotKept { whose: String, after: u64 },
     #[error(
@@ -71,7 +73,7 @@ impl Incident {
     /// A short name for logs and counters.
     pub fn name(&self) -> &'static str {
         match self {
-            Incident::Fork { .. } => "fork",
+            Incident::Fork { .. } | Incident::Diverged { .. } => "fork",
             Incident::Cloned { .. } => "clone",
             Incident::Superseded { .. } => "replaced",
             Incident::NotKept { .. } => "not kept",

@@ -65,18 +65,13 @@ pub(super) async fn greet(
     }
 }
 
+/// The chain in `asked` is not checked: the answer is how a peer finds out whether its history is the one kept here.
 async fn give_back(wiring: &Wiring, peer: &Peer, asked: &Backfill, line: &mut Line) -> Result<(), Stop> {
-    let reader = &wiring.database.reader;
-    let gone = || Incident::NotKept { whose: peer.name.clone(), after: asked.after };
-    let here = archive::chain_at(reader, &peer.name, asked.after).await?;
+    let documents = archive::after(&wiring.database.reader, &peer.name, asked.after).await?;
     // A peer with an empty database accepts whatever is still archived.
-    if asked.after > 0 && here.is_some_and(|chain| chain != asked.chain) {
-        return Err(gone().into());
-    }
-    let documents = archive::after(reader, &peer.name, asked.after).await?;
     let follows = documents.first().is_some_and(|first| first.place.sequence == asked.after + 1 || asked.after == 0);
     if !follows {
-        return Err(gone().into());
+        return Err(Incident::NotKept { whose: peer.name.clone(), after: asked.after }.into());
     }
     line.send(&Frame::Data(Data { channel: DOCUMENTS, documents }))?;
     Ok(())

@@ -5,6 +5,7 @@
 //! |---|---|---|
 //! | chains equal at the upper node's place | all well, or upper node restored | go on, from the archive if need be |
 //! | the upper node has more, or other history | lower node restored | it takes a new incarnation, then recovers |
+//! | other history in place of acknowledged documents | upper node restored, then a copy sent | they become pending; as above |
 //! | another session of the node lives, and answers | a copy of a running machine | it is refused until the other is gone |
 //! | an incarnation that was replaced | the copied machine comes back | it is refused until an operator decides |
 //!

@@ -28,9 +28,13 @@ pub(super) async fn compare(
     } else {
         outbox::chain_at(&database.reader, applied.sequence).await?
     };
-    let own = Own { last: heads.last, acked: heads.acked, compared: identity.compared };
-    let verdict = own.meets(peer, applied, here)?;
-    match (verdict, &wiring.restore) {
+    let mut own = Own { last: heads.last, acked: heads.acked, compared: identity.compared };
+    let mut verdict = own.meets(peer, applied, here);
+    if wiring.restore.is_some() && matches!(verdict, Ok(Verdict::Recover) | Err(Incident::Fork { .. })) {
+        own.acked = rewind(wiring, line, peer, own.acked, applied).await?;
+        verdict = own.meets(peer, applied, here);
+    }
+    match (verdict?, &wiring.restore) {
         (Verdict::GoOn, _) => {
             if applied.sequence < own.acked.sequence {
                 let again =
@@ -58,10 +62,7 @@ pub(super) async fn compare(
         (Verdict::Recover, Some(restore)) => {
             let mut recovery = Recovery::begin(database, peer, own, applied).await?;
             while !recovery.is_done() {
-                let Place { sequence, chain } = recovery.place;
-                line.send(&Frame::Backfill(Backfill { channel: DOCUMENTS, after: sequence, chain }))?;
-                let lost = tokio::time::timeout(BACKFILL_WITHIN, backfilled(line)).await;
-                let batch = lost.map_err(|_| Stop::NoBackfill)??;
+                let batch = backfill(line, recovery.place).await?;
                 let last = recovery.follow(&batch)?;
                 recovery.take(database, restore.as_ref(), &batch, last).await?;
             }
@@ -78,8 +79,49 @@ pub(super) async fn compare(
     Ok(())
 }
 
-async fn backfilled(line: &mut Line) -> Result<Vec<Numbered>, Stop> {
-    match line.frame().await? {
+/// Go back to a place that both histories share, and return it. That is `acked`, unless the node above was restored
+/// and a copy of this machine then sent it other documents. Those acknowledged after the place become pending again.
+async fn rewind(wiring: &Wiring, line: &mut Line, peer: &str, acked: Place, applied: Place) -> Result<Place, Stop> {
+    let database = &wiring.database;
+    if acked.sequence == 0 || recovery::is_begun(database).await? {
+        return Ok(acked);
+    }
+    // The steps double. Going back too far is harmless: the recovery drops what the node above has already.
+    let (mut sequence, mut step) = (acked.sequence.min(applied.sequence.saturating_sub(1)), 1);
+    let shared = loop {
+        let diverged = || Incident::Diverged { whose: peer.to_owned() };
+        let place = if sequence == acked.sequence {
+            acked
+        } else {
+            Place { sequence, chain: outbox::chain_at(&database.reader, sequence).await?.ok_or_else(diverged)? }
+        };
+        let theirs = backfill(line, place).await?;
+        if theirs.first().is_some_and(|next| next.place == place.next(next.document.id, &next.document.body)) {
+            break place;
+        }
+        if sequence == 0 {
+            return Err(diverged().into());
+        }
+        (sequence, step) = (sequence.saturating_sub(step), step.saturating_mul(2));
+    };
+    if shared != acked {
+        let transaction = database.begin().await?;
+        outbox::unacknowledge(&transaction, shared).await?;
+        transaction.commit().await?;
+        tracing::warn!(
+            above = peer,
+            from = shared.sequence,
+            upto = acked.sequence,
+            "the node above has another machine's documents in place of ours: ours will be sent again"
+        );
+    }
+    Ok(shared)
+}
+
+/// The next batch of our documents that the node above has after `place`.
+async fn backfill(line: &mut Line, place: Place) -> Result<Vec<Numbered>, Stop> {
+    line.send(&Frame::Backfill(Backfill { channel: DOCUMENTS, after: place.sequence, chain: place.chain }))?;
+    match tokio::time::timeout(BACKFILL_WITHIN, line.frame()).await.map_err(|_| Stop::NoBackfill)?? {
         Frame::Data(data) if data.channel == DOCUMENTS => Ok(data.documents),
         other => Err(unexpected(&other)),
     }

@@ -28,13 +28,14 @@ struct Chain {
 
 /// Play `script`, a step a line:
 ///
-/// - `sell TILL COUNT`, `settle`: everything is everywhere
+/// - `sell TILL COUNT`, `settle`: everything is everywhere; `acknowledged TILL`: the till has noted that its store has all
 /// - `save NODE`, `stop NODE`, `restore NODE` (the database alone), `restore NODE whole` (with its note), `lose NODE`, stopped or not,
 ///   `start NODE`
 /// - `copy TILL`: a second machine with the disk that was saved of the first, called `copy`
 /// - `cut NODE`, `mend NODE`: the lines down from a node
 /// - `refused NAME WORDS`: the node above says so of it
-fn check(script: &'static str) {
+fn check(script: &str) {
+    let script = script.to_owned();
     play(async move {
         let mut chain = Chain::start().await;
         for line in script.lines().map(str::trim).filter(|line| !line.is_empty()) {
@@ -70,6 +71,13 @@ impl Chain {
                 *self.sold.entry(seller.number).or_default() += count;
             }
             ["settle"] => self.settle().await,
+            ["acknowledged", till] => {
+                until("the till has nothing unsent", async || {
+                    let unsent = outbox::unsent(&self.database(till).reader).await.unwrap();
+                    (unsent.count == 0, unsent)
+                })
+                .await;
+            }
             ["save", node] => self.save(node).await,
             ["stop", node] => self.stop(node).await,
             ["start", node] => self.begin(node).await,
@@ -403,6 +411,35 @@ fn fault_f25_a_machine_whose_place_a_copy_took_waits_for_an_operator() {
          sell 1 3
          settle",
     );
+}
+
+/// The store has fewer, as many or more documents of the copy than it had acknowledged to the till.
+#[test]
+fn documents_that_a_restored_store_forgot_for_those_of_a_copy_are_sent_again() {
+    for (shared, of_copy) in [(1, 9), (10, 2), (10, 6), (10, 9)] {
+        check(&format!(
+            "sell 1 {shared}
+             settle
+             save 1
+             save store
+             stop hq
+             sell 1 6
+             acknowledged 1
+             stop 1
+             restore store
+             start hq
+             copy 1
+             sell copy {of_copy}
+             acknowledged copy
+             stop copy
+             start 1
+             refused 1 replaced
+             trust 1
+             settle
+             sell 1 2
+             settle"
+        ));
+    }
 }
 
 #[test]
