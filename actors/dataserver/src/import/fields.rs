@@ -178,7 +178,13 @@ impl Reading {
             return Ok(());
         }
         let mut barcodes: Vec<String> = Vec::new();
-        for mut given in optional(text, cell::barcodes)?.unwrap_or_default() {
+        let read = optional(text, cell::barcodes);
+        // Web shops keep the damage of an earlier upload from a spreadsheet, such as 8.5E+11.
+        if read.is_err() && self.is_export {
+            remarks.push(("left-out", "", text.escape_debug().to_string()));
+            return Ok(());
+        }
+        for mut given in read?.unwrap_or_default() {
             let is_wrong = || barcode::expected_check_digit(&given).is_some() && !barcode::has_check_digit(&given);
             if self.is_export && (given.len() == 13 && is_wrong() || given.contains(char::is_control)) {
                 remarks.push(("left-out", "", given.escape_debug().to_string()));

@@ -299,7 +299,7 @@ impl Layout {
                 _ if !self.is_free(at) => continue,
                 _ if self.has("handle") && is_option_value(key) => "option",
                 "id" if system.is_none() && !self.has("code") && !self.has("barcodes") => "code",
-                "description" if system.is_none() && !self.has("name") => "spare_name",
+                "description" | "itemdescription" | "itemdesc" if system.is_none() && !self.has("name") => "spare_name",
                 "наименованиеполное" | "полноенаименование" | "повненайменування" => {
                     "spare_name"
                 }

@@ -34,7 +34,7 @@ async fn shopify() {
         "URL handle,Title,Type,Option1 value,SKU,Price,Charge tax,Barcode,Product image URL",
     ] {
         let rows = "cap,Cap,Hats,S,CAP,9.50,true,'036000291452,a.png\ncap,,,L,CAP,11,true,4600000000016,\n\
-                    cap,,,,,,,,b.png\nmug,Mug,,Default Title,,4,false,,\n";
+                    cap,,,,,,,,b.png\nmug,Mug,,Default Title,,4,false,8.5E+11,\n";
         imports_as(
             &format!("{header}\n{rows}"),
             &[
@@ -44,7 +44,7 @@ async fn shopify() {
             ],
             &[
                 "code-taken: CAP → cap L",
-                "left-out: cap L: 4600000000016",
+                "left-out: cap L: 4600000000016; mug: 8.5E+11",
                 "no-code: mug",
                 "no-vat none: CAP; cap L",
                 "skipped: 4",
@@ -147,6 +147,8 @@ async fn the_selling_price_is_found_among_others() {
         ("default_code;name;price;list_price;uom_id/id", "uom.product_uom_kgm"),
         ("Part Number;Description;DDP;SRP, US;Unit", "kg"),
         ("SKU;Name;Price;New price;Unit", "kg"),
+        ("Item_ID;Item_Desc;Cost_price;Selling_price;Base_UOM", "KG"),
+        ("Код;Номенклатура;Закупочная;Розничная;Ед. измер", "кг"),
         ("SKU;Name;Age (product.metafields.custom.age);Price in EUR;Unit", "kg"),
         ("Код;ТМЦ;Цена без НДС руб.;Цена за 1 ед. с НДС руб.;Ед.", "кг"),
         ("Номенклатура.Код;Ценовая группа/ Номенклатура;Дилер;Розничные;\n;;Цена;Цена;Ед.", "кг"),
