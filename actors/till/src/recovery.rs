@@ -12,15 +12,15 @@ use domain::ids::{OperatorNumber, ReceiptId};
 use domain::receipt::ReceiptKind;
 use domain::refusal::Refusal;
 use domain::shift::{Counted, Shift};
-use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use futures_util::{FutureExt, TryFutureExt};
 use link::document::Received;
 use link::recovery::Restore;
 use messages::v1::document::{AuditKind, AuditNoted, Document, ShiftOpened};
 use messages::v1::receipt as v1;
 use messages::v1::till::TillError;
 use migrations::writes::Writes;
-use sea_orm::{DatabaseTransaction, DbErr};
+use sea_orm::{DatabaseTransaction, DbErr, SqlErr};
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -34,6 +34,9 @@ use crate::store::{self, Changes, Ended, How, Standing};
 const LOOKED_AT_MAX: u32 = 20_000;
 /// How long a starting till waits for the store to confirm its state: a little longer than the link waits.
 const TOLD_WITHIN: Duration = Duration::from_secs(4);
+/// Two series of receipts cannot be merged: each number is on a customer's paper.
+const NUMBERS_USED_TWICE: &str = "receipt numbers were used twice, by this till and by a copy of it: \
+                                  move its data folder aside and start it with an empty one";
 
 /// What was restored from the store and not yet compared with the fiscal device.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,7 +137,11 @@ impl Restore for TillRestore {
         transaction: &'a DatabaseTransaction,
         documents: &'a [Received],
     ) -> BoxFuture<'a, Result<(), DbErr>> {
-        put_back(transaction, documents).boxed()
+        let explained = |error: DbErr| match error.sql_err() {
+            Some(SqlErr::UniqueConstraintViolation(_)) => DbErr::Custom(format!("{NUMBERS_USED_TWICE} ({error})")),
+            _ => error,
+        };
+        put_back(transaction, documents).map_err(explained).boxed()
     }
 }
 

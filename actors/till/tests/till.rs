@@ -45,6 +45,8 @@ mod people;
 mod prices;
 #[path = "till/random.rs"]
 mod random;
+#[path = "till/recovery.rs"]
+mod recovery;
 #[path = "till/refunds.rs"]
 mod refunds;
 #[path = "till/returns.rs"]
