@@ -52,6 +52,7 @@ import-other-fields = Other fields
 ## Warnings and assumptions. Examples follow each.
 import-note-cleared = Values cleared in "{ $about }" ({ $count })
 import-note-price-jump = Prices that at least double or halve ({ $count })
+import-note-numeric-name = Names without a letter; check that the right column is read as the name ({ $count })
 import-note-zero-price = New items with a price of zero ({ $count })
 import-note-shared-barcode = Barcodes or numbers shared by several items ({ $count })
 import-note-similar-code = Near-duplicate codes; a spreadsheet may have dropped leading zeros ({ $count })

@@ -52,6 +52,7 @@ import-other-fields = Другие поля
 ## Warnings and assumptions. Examples follow each.
 import-note-cleared = Удаляются значения поля «{ $about }» ({ $count })
 import-note-price-jump = Цена меняется вдвое и более ({ $count })
+import-note-numeric-name = Наименования без единой буквы; проверьте, тот ли столбец выбран ({ $count })
 import-note-zero-price = Новые товары с нулевой ценой ({ $count })
 import-note-shared-barcode = Один штрихкод или номер у нескольких товаров ({ $count })
 import-note-similar-code = Почти одинаковые коды; возможно, Excel убрал нули в начале ({ $count })

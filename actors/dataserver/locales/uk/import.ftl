@@ -52,6 +52,7 @@ import-other-fields = Інші поля
 ## Warnings and assumptions. Examples follow each.
 import-note-cleared = Видаляються значення поля «{ $about }» ({ $count })
 import-note-price-jump = Ціна змінюється вдвічі й більше ({ $count })
+import-note-numeric-name = Назви без жодної літери; перевірте, чи той стовпець вибрано ({ $count })
 import-note-zero-price = Нові товари з нульовою ціною ({ $count })
 import-note-shared-barcode = Один штрихкод або номер у кількох товарів ({ $count })
 import-note-similar-code = Майже однакові коди; можливо, Excel прибрав нулі на початку ({ $count })

@@ -15,8 +15,9 @@ use super::drafts::{Draft, percent_in};
 /// The open price of an item that came without a price: the till asks for one, and never sells it for nothing.
 pub(super) const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];
 /// What Square and Loyverse write for a price that is entered at the till, and suppliers for one given on request.
-const NO_PRICE: &str = "variable|переменная|змінна|call|call for price|on request|price on request|poa|\
-                        по запросу|цена по запросу|договорная|звоните|за запитом|ціна за запитом|договірна";
+const NO_PRICE: &str = "variable|переменная|змінна|call|call for price|on request|price on request|poa|n/a|\
+                        по запросу|цена по запросу|договорная|звоните|уточняйте|н/д|\
+                        за запитом|ціна за запитом|договірна|дзвоніть|уточнюйте";
 /// With an ellipsis after them, this many characters make the longest valid name.
 pub(super) const CUT_NAME_CHARS: usize = 255;
 
@@ -37,7 +38,8 @@ pub(super) struct Reading {
 }
 
 fn is_no_price(text: &str) -> bool {
-    text.is_empty() || !text.contains(char::is_numeric) && NO_PRICE.split('|').any(|word| word == text.to_lowercase())
+    let is_listed = || NO_PRICE.split('|').any(|word| word == text.trim_end_matches(['!', '.']).to_lowercase());
+    text.is_empty() || !text.contains(char::is_numeric) && is_listed()
 }
 
 fn optional<T>(text: &str, read: impl FnOnce(&str) -> Result<T, Mistake>) -> Result<Option<T>, Mistake> {
@@ -100,6 +102,10 @@ impl Reading {
                 item.open_price = None;
             }
             _ => (),
+        }
+        // A header that is merged over two columns stands above the first, which may hold the codes.
+        if old.is_none_or(|old| old.name != item.name) && !item.name.contains(char::is_alphabetic) {
+            remarks.push(("numeric-name", "", item.name.clone()));
         }
         if old.is_none() && !has_vat {
             remarks.push(("no-vat", "", String::new()));

@@ -15,7 +15,8 @@ pub(super) const LISTED_MAX: usize = 100;
 /// Examples listed for each assumption.
 const EXAMPLES_MAX: usize = 5;
 /// Notes about the data rather than about how the file was read.
-const WARNINGS: [&str; 6] = ["cleared", "price-jump", "zero-price", "shared-barcode", "similar-code", "kept"];
+const WARNINGS: [&str; 7] =
+    ["cleared", "price-jump", "zero-price", "numeric-name", "shared-barcode", "similar-code", "kept"];
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ImportView {

@@ -187,6 +187,16 @@ async fn fillers_long_names_and_prices_on_request_stop_nothing() {
 }
 
 #[tokio::test]
+async fn codes_under_a_merged_header_of_names_are_pointed_out() {
+    imports_as(
+        "Наименование;;Интернет цена;НДС\n0708;Клей;Звоните!!!;20\nЛак;;Н/Д;20\n",
+        &["0708|0708|open|20|pc||", "Лак|Лак|open|20|pc||"],
+        &["no-code: 0708; Лак", "no-price: 0708; Лак", "numeric-name: 0708: 0708"],
+    )
+    .await;
+}
+
+#[tokio::test]
 async fn doubtful_rows_are_still_refused() {
     at_hq(async |hq| {
         for (file, bad_rows) in [
