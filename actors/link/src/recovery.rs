@@ -1,7 +1,7 @@
 //! A database that was restored from an older copy recovers from the node above what it had sent up and lost.
 //!
 //! The recovery begins after the last document that was acknowledged and ends at the cursor of the node above. Each
-//! batch is committed together with a progress record, so that the recovery can be resumed after an interruption.
+//! batch is committed together with a progress record, so that an interruption loses nothing.
 //! Pending outbox documents that are not among the recovered ones follow at the end, under new numbers: a number is
 //! never used twice.
 
@@ -19,7 +19,6 @@ use crate::apply::{Peer, PeerRole};
 use crate::chain::{Place, signed};
 use crate::document::{DOCUMENTS, Numbered, Received};
 use crate::session::Incident;
-use crate::session::meeting::Own;
 use crate::{archive, identity, outbox};
 
 /// How long the node above has to send the next batch of what was lost.
@@ -47,9 +46,22 @@ pub(crate) async fn nothing_is_missing(database: &Database, restore: Option<&dyn
     transaction.commit().await
 }
 
-/// Whether a recovery was interrupted and waits to be resumed.
-pub(crate) async fn is_begun(database: &Database) -> Result<bool, DbErr> {
-    Ok(recovery::Entity::find_by_id(i32::from(DOCUMENTS)).one(&database.reader).await?.is_some())
+/// End an interrupted recovery where it stopped. The node above may have been restored since, so the rest is left to
+/// the next comparison, which also sends it the recovered documents again if it has lost them.
+pub(crate) async fn end_interrupted(database: &Database, me: &Peer) -> Result<(), DbErr> {
+    let Some(row) = recovery::Entity::find_by_id(i32::from(DOCUMENTS)).one(&database.reader).await? else {
+        return Ok(());
+    };
+    let transaction = database.begin().await?;
+    end_at(&transaction, Place::from_row(row.seq, &row.chain)?, me).await?;
+    transaction.commit().await
+}
+
+/// Count everything up to `place` as acknowledged, and renumber the pending documents to follow it. Returns how many.
+async fn end_at(transaction: &DatabaseTransaction, place: Place, me: &Peer) -> Result<u64, DbErr> {
+    recovery::Entity::delete_by_id(i32::from(DOCUMENTS)).exec(transaction).await?;
+    let till = own_till(me);
+    outbox::rebase(transaction, place, till.as_ref().map(|(store, till)| (store, *till))).await
 }
 
 /// The progress of a recovery.
@@ -57,26 +69,19 @@ pub(crate) struct Recovery {
     peer: String,
     pub(crate) place: Place,
     upto: Place,
-    /// The database was empty, so documents that have left the archive above may be skipped.
-    from_nothing: bool,
     documents: u64,
 }
 
 impl Recovery {
-    /// Begin, or resume where an earlier session was cut.
-    pub(crate) async fn begin(database: &Database, peer: &str, own: Own, upto: Place) -> Result<Recovery, DbErr> {
-        let row = recovery::Entity::find_by_id(i32::from(DOCUMENTS)).one(&database.reader).await?;
-        let (place, documents) = match row {
-            Some(row) => (Place::from_row(row.seq, &row.chain)?, row.documents.unsigned_abs()),
-            None => (own.acked, 0),
-        };
+    /// Of the documents after `place`.
+    pub(crate) fn begin(peer: &str, place: Place, upto: Place) -> Recovery {
         tracing::warn!(
             above = peer,
             from = place.sequence,
             upto = upto.sequence,
             "this database is an old copy: recovering its sent documents from the node above"
         );
-        Ok(Recovery { peer: peer.to_owned(), place, upto, from_nothing: own.acked.sequence == 0, documents })
+        Recovery { peer: peer.to_owned(), place, upto, documents: 0 }
     }
 
     pub(crate) fn is_done(&self) -> bool {
@@ -115,11 +120,8 @@ impl Recovery {
 
     /// Renumber the pending documents to follow the recovered ones, and mark the database as compared.
     pub(crate) async fn finish(self, database: &Database, me: &Peer) -> Result<(), DbErr> {
-        let till = own_till(me);
         let transaction = database.begin().await?;
-        let waiting =
-            outbox::rebase(&transaction, self.upto, till.as_ref().map(|(store, till)| (store, *till))).await?;
-        recovery::Entity::delete_by_id(i32::from(DOCUMENTS)).exec(&transaction).await?;
+        let waiting = end_at(&transaction, self.upto, me).await?;
         identity::compared(&transaction).await?;
         transaction.commit().await?;
         tracing::warn!(documents = self.documents, waiting, "the lost documents have been recovered");
@@ -132,7 +134,7 @@ impl Recovery {
         let mut place = self.place;
         for numbered in batch {
             let theirs = numbered.place;
-            let begins = self.from_nothing && self.documents == 0 && place == self.place;
+            let begins = place.sequence == 0;
             let next = place.next(numbered.document.id, &numbered.document.body);
             place = if next == theirs || (begins && theirs.sequence > next.sequence) {
                 theirs

@@ -60,7 +60,7 @@ pub(super) async fn compare(
             return Err(Stop::OldCopy);
         }
         (Verdict::Recover, Some(restore)) => {
-            let mut recovery = Recovery::begin(database, peer, own, applied).await?;
+            let mut recovery = Recovery::begin(peer, own.acked, applied);
             while !recovery.is_done() {
                 let batch = backfill(line, recovery.place).await?;
                 let last = recovery.follow(&batch)?;
@@ -83,7 +83,7 @@ pub(super) async fn compare(
 /// and a copy of this machine then sent it other documents. Those acknowledged after the place become pending again.
 async fn rewind(wiring: &Wiring, line: &mut Line, peer: &str, acked: Place, applied: Place) -> Result<Place, Stop> {
     let database = &wiring.database;
-    if acked.sequence == 0 || recovery::is_begun(database).await? {
+    if acked.sequence == 0 {
         return Ok(acked);
     }
     // The steps double. Going back too far is harmless: the recovery drops what the node above has already.

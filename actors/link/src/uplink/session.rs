@@ -21,6 +21,7 @@ use crate::frame::{Agreed, ByeReason, Data, DatasetHave, Frame, Hello, Reply, Re
 use crate::identity;
 use crate::line::{Ended, Heard, Line, Work, done};
 use crate::outbox::{self, Read};
+use crate::recovery;
 use crate::requests::{RequestError, SOFTWARE};
 use crate::session::mending::Mending;
 use crate::session::sending::Sending;
@@ -121,6 +122,9 @@ async fn begin<'a>(
     let settings = &wiring.settings;
     let reader = &wiring.database.reader;
     let identity = identity::identity(&wiring.database).await?;
+    if !identity.compared {
+        recovery::end_interrupted(&wiring.database, &settings.me).await?;
+    }
     let heads = outbox::heads(reader).await?;
     let hello = Hello {
         name: settings.me.name.clone(),

@@ -10,7 +10,8 @@ use link::apply::origin_head;
 use link::transport::memory::MemoryHub;
 use link::{inbox, outbox};
 use migrations::database::Database;
-use sea_orm::ConnectionTrait;
+use migrations::entity::recovery;
+use sea_orm::{ConnectionTrait, EntityTrait};
 use tempfile::TempDir;
 
 use crate::tables::only_files;
@@ -33,6 +34,7 @@ struct Chain {
 ///   `start NODE`
 /// - `copy TILL`: a second machine with the disk that was saved of the first, called `copy`
 /// - `cut NODE`, `mend NODE`: the lines down from a node
+/// - `jam NODE`: its recovery cannot finish; `jammed NODE`: it has got that far; `unjam NODE`
 /// - `refused NAME WORDS`: the node above says so of it
 fn check(script: &str) {
     let script = script.to_owned();
@@ -78,6 +80,18 @@ impl Chain {
                 })
                 .await;
             }
+            ["jam", node] => {
+                let jam = "CREATE TRIGGER jam BEFORE DELETE ON recovery BEGIN SELECT RAISE(ABORT, 'jammed'); END";
+                self.database(node).writer.execute_unprepared(jam).await.unwrap();
+            }
+            ["jammed", node] => {
+                until("some documents are recovered", async || {
+                    let progress = recovery::Entity::find().one(&self.database(node).reader).await.unwrap();
+                    (progress.is_some(), progress)
+                })
+                .await;
+            }
+            ["unjam", node] => drop(self.database(node).writer.execute_unprepared("DROP TRIGGER jam").await.unwrap()),
             ["save", node] => self.save(node).await,
             ["stop", node] => self.stop(node).await,
             ["start", node] => self.begin(node).await,
@@ -408,6 +422,24 @@ fn fault_f25_a_machine_whose_place_a_copy_took_waits_for_an_operator() {
          refused 1 replaced
          stop copy
          trust 1
+         sell 1 3
+         settle",
+    );
+}
+
+#[test]
+fn a_head_office_lost_during_a_stores_recovery_gets_the_recovered_documents_too() {
+    check(
+        "sell 1 7
+         settle
+         cut hq
+         lose store
+         jam store
+         mend hq
+         jammed store
+         stop hq
+         lose hq
+         unjam store
          sell 1 3
          settle",
     );
