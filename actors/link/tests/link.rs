@@ -31,6 +31,8 @@ mod office;
 mod recovery;
 #[path = "link/rules.rs"]
 mod rules;
+#[path = "link/script.rs"]
+mod script;
 #[path = "link/simulation.rs"]
 mod simulation;
 #[path = "link/skew.rs"]
