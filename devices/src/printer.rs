@@ -12,6 +12,7 @@ use crate::port::Connector;
 
 pub mod cp866;
 pub mod escpos;
+pub mod rows;
 
 use escpos::{CodePage, EscPos, EscPosSettings};
 
@@ -113,6 +114,13 @@ pub trait ReceiptPrinter: Send {
     fn print<'a>(&'a mut self, document: &'a [PrintLine]) -> BoxFuture<'a, Result<(), PrinterError>>;
 
     fn status(&mut self) -> BoxFuture<'_, Result<PrinterStatus, PrinterError>>;
+
+    /// Whether its confirmation means "on paper", not just "received".
+    fn proves(&self) -> bool;
+
+    /// Number the next documents from `number` on. A printer may still owe a proof to an earlier connection, and that
+    /// must not pass for the proof of a new document.
+    fn number_from(&mut self, number: u16);
 
     /// Send the opening pulse to a drawer. There is no feedback, so nothing may depend on whether it opened.
     fn open_drawer(&mut self, drawer: DrawerPin) -> BoxFuture<'_, Result<(), PrinterError>>;

@@ -32,6 +32,8 @@ pub mod m20261225_account_terms;
 pub mod m20261225_exchange;
 pub mod m20261225_imports;
 pub mod m20261225_licence;
+pub mod m20261225_print;
+pub mod m20261225_restaurant;
 pub mod m20261225_user_stores;
 pub mod m20261225_voids;
 pub mod months;
@@ -113,5 +115,25 @@ pub struct ScalesMigrator;
 impl MigratorTrait for ScalesMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![Box::new(m20261127_scales::Migration)]
+    }
+}
+
+/// A restaurant's orders, in a file of their own: a waiter must not wait for a receipt's commit.
+#[derive(Debug)]
+pub struct RestaurantMigrator;
+
+impl MigratorTrait for RestaurantMigrator {
+    fn migrations() -> Vec<Box<dyn MigrationTrait>> {
+        vec![Box::new(m20261225_restaurant::Migration)]
+    }
+}
+
+/// The queue of a print server, which may run on another machine.
+#[derive(Debug)]
+pub struct PrintMigrator;
+
+impl MigratorTrait for PrintMigrator {
+    fn migrations() -> Vec<Box<dyn MigrationTrait>> {
+        vec![Box::new(m20261225_print::Migration)]
     }
 }

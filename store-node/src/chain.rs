@@ -8,6 +8,7 @@ pub mod accounts;
 pub mod desk;
 pub mod hq;
 pub mod look;
+mod options;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -28,15 +29,14 @@ use link::transport::websocket::WebSocketDial;
 use link::uplink::SetLine;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use migrations::database::Location;
-use program::settings::Sections;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::reference::{ActorRef, SendError};
-use scales::keeper::ScaleSettings;
-use till::{SagaStep, StepHook, TillSettings, UnknownOperators};
+use till::{SagaStep, StepHook, TillSettings};
 use tokio_util::sync::CancellationToken;
 
 use desk::Desk;
+pub use options::ChainOptions;
 
 use crate::node_thread::NodeThread;
 use crate::nodes::{ServerNode, ServerParts, TillNode, TillParts, server_file, till_folder};
@@ -49,51 +49,6 @@ const RECONNECT: (Duration, Duration) = (Duration::from_millis(20), Duration::fr
 const COMPARED_WITHIN: Duration = Duration::from_secs(10);
 /// A killed till comes back within this time, including asking its device what happened.
 const REVIVE_DEADLINE: Duration = Duration::from_secs(60);
-
-/// Options for building a chain.
-pub struct ChainOptions {
-    pub data: PathBuf,
-    pub clock: Clock,
-    /// The link address of an external head office and the stores' token there; without it one is started here.
-    pub hq: Option<(String, String)>,
-    /// Where the head office started here serves its pages and its link; port 0 picks a free port.
-    pub hq_listen: String,
-    /// The token that admits every node of the chain.
-    pub token: String,
-    /// The operator's token of the head office.
-    pub ops_token: Option<String>,
-    /// The password of the head office's "admin".
-    pub admin_password: Option<String>,
-    /// Whether operators who are not on the staff list may work.
-    pub unknown_operators: UnknownOperators,
-    /// Whether the emulated devices keep their memory with the data, for a chain that will be restarted.
-    pub devices_remember: bool,
-    /// The label scales of each store.
-    pub scales: BTreeMap<StoreId, Vec<ScaleSettings>>,
-    /// Addresses of PostgreSQL databases, by store code or "hq"; the others are files.
-    pub databases: BTreeMap<String, String>,
-    /// Settings of features, by store code or "hq".
-    pub sections: BTreeMap<String, Sections>,
-}
-
-impl ChainOptions {
-    pub fn new(data: PathBuf, clock: Clock) -> ChainOptions {
-        ChainOptions {
-            data,
-            clock,
-            hq: None,
-            hq_listen: "127.0.0.1:0".to_owned(),
-            token: "chain".to_owned(),
-            ops_token: None,
-            admin_password: None,
-            unknown_operators: UnknownOperators::Allow,
-            devices_remember: false,
-            scales: BTreeMap::new(),
-            databases: BTreeMap::new(),
-            sections: BTreeMap::new(),
-        }
-    }
-}
 
 /// Admits any node that shows the chain's token, under the name that it gives.
 struct OneToken(String);
@@ -218,11 +173,11 @@ impl Chain {
             // Any till that shows the chain's token may link.
             tills: Vec::new(),
             licensing: false,
-            sections: self.options.sections.get(store.as_str()).cloned().unwrap_or_default(),
+            sections: self.options.sections.get(store.as_str()).cloned().unwrap_or_default().with(self.options.product),
         };
+        let features = self.options.features;
         let thread =
-            NodeThread::start(&format!("store {store}"), move |_| ServerNode::start(parts, crate::features::all()))
-                .await?;
+            NodeThread::start(&format!("store {store}"), move |_| ServerNode::start(parts, features())).await?;
         self.hub.up(store.as_str(), thread.handle().accept.clone());
         let line_up = self.place(store)?.line_up;
         if !line_up {
@@ -251,6 +206,7 @@ impl Chain {
             kept: None,
             screen: None,
             computer: None,
+            product: self.options.product,
         };
         parts.settings.unknown_operators = self.options.unknown_operators;
         let thread = NodeThread::start(&format!("till {store}/{till}"), move |kill| {
@@ -271,11 +227,14 @@ impl Chain {
     /// Lose a till's machine with all its files, and put another one in its place, with the same devices.
     pub async fn lose_till(&mut self, store: &StoreId, till: TillId) -> anyhow::Result<()> {
         if let Some(thread) = self.till_place_mut(store, till)?.thread.take() {
-            let TillNode { database, catalogue, .. } = thread.handle().clone();
+            let TillNode { database, catalogue, catering, .. } = thread.handle().clone();
             thread.kill().await;
             // When SQLite closes a file it deletes the log next to it, even if that log already belongs to a new file.
             database.close().await?;
             catalogue.close().await?;
+            for database in catering.into_iter().flat_map(|catering| [catering.orders, catering.queue]) {
+                database.close().await?;
+            }
         }
         for entry in std::fs::read_dir(till_folder(&self.options.data, store, till))? {
             let file = entry?.path();
@@ -339,11 +298,17 @@ impl Chain {
         Ok(())
     }
 
-    pub async fn crash_store(&mut self, store: &StoreId) -> anyhow::Result<()> {
+    /// Kill a store server without warning. [`Chain::crash_store`] starts it again.
+    pub async fn kill_store(&mut self, store: &StoreId) -> anyhow::Result<()> {
         self.hub.down(store.as_str());
         if let Some(thread) = self.place_mut(store)?.thread.take() {
             thread.kill().await;
         }
+        Ok(())
+    }
+
+    pub async fn crash_store(&mut self, store: &StoreId) -> anyhow::Result<()> {
+        self.kill_store(store).await?;
         self.start_store(store).await
     }
 

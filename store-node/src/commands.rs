@@ -9,7 +9,8 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Subcommand;
-use program::commands::Run;
+use messages::v1::licence::Product;
+use program::commands::{Run, one_of};
 
 use crate::tui::Language;
 use crate::{demo, replay, run, settings};
@@ -37,6 +38,9 @@ pub enum MachineCommand {
     },
     /// A head office, stores and tills with simulated shoppers, in this process.
     Demo {
+        /// A chain of shops, or a café with two waiters, a kitchen and a bar.
+        #[arg(long, default_value = "store", value_parser = one_of::<Product>(["store", "service"]), conflicts_with = "scheme")]
+        product: Product,
         /// Which deployment scheme to show (deploy/schemes).
         #[arg(long, value_enum, default_value_t)]
         scheme: demo::Scheme,
@@ -70,8 +74,8 @@ impl Run for MachineCommand {
                 let settings = config.as_deref().map(settings::read).transpose()?;
                 run::till(settings, language, data).await
             }
-            MachineCommand::Demo { scheme, runs_for, data, listen } => {
-                return demo::run(scheme, runs_for, data, &listen).await;
+            MachineCommand::Demo { product, scheme, runs_for, data, listen } => {
+                return demo::run(product, scheme, runs_for, data, &listen).await;
             }
             MachineCommand::Enrol(command) => enrol::run(command).await,
             MachineCommand::Node(command) => nodes::run(command).await,

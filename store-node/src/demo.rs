@@ -1,6 +1,7 @@
 //! `store-node demo`: a deployment scheme with simulated shoppers at its tills, in one process on real files.
 
 mod accounts;
+pub mod cafe;
 mod customers;
 mod goods;
 mod scales;
@@ -16,6 +17,7 @@ use std::time::Duration;
 use anyhow::Context;
 use domain::ids::{StoreId, TillId};
 use link::settings::LinkSettings;
+use messages::v1::licence::Product;
 use migrations::database::Database;
 use runtime::claim::Claim;
 use runtime::clock::Clock;
@@ -92,6 +94,8 @@ impl Scheme {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Invitation {
     store: StoreId,
+    #[serde(default)]
+    product: Product,
     till: TillId,
     server: String,
     token: String,
@@ -115,6 +119,7 @@ impl Invitation {
     pub fn settings(self, data: Option<PathBuf>) -> anyhow::Result<Settings> {
         let settings = json!({
             "roles": ["till"],
+            "product": self.product,
             "store": self.store,
             "data": self.data,
             "listen": ANY_PORT,
@@ -139,6 +144,7 @@ impl Invitation {
 
 /// Run the command.
 pub async fn run(
+    product: Product,
     scheme: Scheme,
     runs_for: Option<Duration>,
     data: Option<PathBuf>,
@@ -146,10 +152,11 @@ pub async fn run(
 ) -> anyhow::Result<ExitCode> {
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
     // Kept between demos, so that a till that went on selling finds its store again.
-    let data = data.unwrap_or_else(|| std::env::temp_dir().join(scheme.folder()));
+    let is_cafe = product == Product::Service;
+    let data = data.unwrap_or_else(|| std::env::temp_dir().join(if is_cafe { cafe::FOLDER } else { scheme.folder() }));
     let ops_token = OpsToken::random();
     let _claim = Claim::take(&data.join("demo"))?;
-    let (stores, size) = scheme.size();
+    let (stores, size) = if is_cafe { (&STORES[..1], cafe::SIZE) } else { scheme.size() };
     println!("OpenStore is starting: {size}, with databases in {}", data.display());
     let mut options = ChainOptions::new(data.clone(), Clock::system());
     options.hq_listen = listen.to_owned();
@@ -157,7 +164,10 @@ pub async fn run(
     options.admin_password = Some(PASSWORD.to_owned());
     options.unknown_operators = UnknownOperators::Refuse;
     options.devices_remember = true;
-    options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
+    options.product = product;
+    if !is_cafe {
+        options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
+    }
     let third_party = scheme.has_third_party().then(|| ThirdParty::open(&data)).transpose()?;
     if let Some(third_party) = &third_party {
         options.sections.insert(HQ.to_owned(), third_party.exchange_settings()?);
@@ -166,7 +176,9 @@ pub async fn run(
     let mut chain = Chain::start(options).await?;
     match &third_party {
         Some(third_party) => third_party.send_goods(&goods::items(), SETTLE_DEADLINE).await?,
-        None => chain.put_items(goods::items()).await.map_err(anyhow::Error::msg)?,
+        None => {
+            chain.put_items(if is_cafe { cafe::items() } else { goods::items() }).await.map_err(anyhow::Error::msg)?
+        }
     }
     let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
     fill(&chain).await.map_err(|text| anyhow::anyhow!(text))?;
@@ -178,12 +190,14 @@ pub async fn run(
         for till in TILLS.map(TillId) {
             chain.ensure_till(&store, till).await?;
             chain.settle_catalogue(&store, till, SETTLE_DEADLINE).await?;
-            shoppers.push(actix::spawn(shopper::work(chain.commands(&store, till)?, seed, PACE)));
+            let commands = chain.commands(&store, till)?;
+            shoppers.extend((!is_cafe).then(|| actix::spawn(shopper::work(commands, seed, PACE))));
             seed += 1;
         }
     }
     let store = StoreId::new(STORES[0])?;
     let own = chain.store(&store)?.clone();
+    let cafe = if is_cafe { Some(cafe::Cafe::open(&chain, &store, PACE).await?) } else { None };
     backoffice::sign_in::first(&own.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
     let link = LinkSettings::default();
     let door = match nodes::serve_store(STORE_LISTEN, &link, &own, ops_token.clone(), false).await {
@@ -192,6 +206,7 @@ pub async fn run(
     };
     let invitation = Invitation {
         store,
+        product,
         till: GUEST_TILL,
         server: format!("ws://{door}/link"),
         token,
@@ -221,10 +236,14 @@ pub async fn run(
     if Invitation::find().is_ok_and(|found| found.ops_token == invitation.ops_token) {
         std::fs::remove_file(Invitation::file()).ok();
     }
+    let (kitchen, is_accounted) = match &cafe {
+        Some(cafe) => cafe.close().await?,
+        None => (String::new(), true),
+    };
     let (text, same) = summary::of(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
-    print!("{text}");
+    print!("{kitchen}{text}");
     chain.stop().await;
-    Ok(if same { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if same && is_accounted { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Announces the first receipt: from then on the pages have something to show.
@@ -279,16 +298,23 @@ fn welcome(
             third_party.folder.display()
         )
     });
+    let (at_work, store_pages) = match invitation.product {
+        Product::Store => (
+            ", with shoppers at every till",
+            format!("  A store          http://{door}/        its prices, scales and labels; the same user"),
+        ),
+        Product::Service => ("", cafe::pages(door)),
+    };
     let until = match runs_for {
         Some(runs_for) => format!("It stops by itself in {} s.", runs_for.as_secs()),
         None => "Ctrl+C stops it.".to_owned(),
     };
     println!(
         "\
-OpenStore is running: {size}, with shoppers at every till.
+OpenStore is running: {size}{at_work}.
 
   Head office      http://{hq}/        user {ADMIN}, password {PASSWORD}
-  A store          http://{door}/        its prices, scales and labels; the same user{exchange}
+{store_pages}{exchange}
   Operations       http://{hq}/ops     of the head office
                    http://{door}/ops     of store {}
   Operator's token {}

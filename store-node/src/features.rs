@@ -18,12 +18,14 @@ use scales::ScalesGround;
 use scales::pages::Shelves;
 
 use crate::tree::Ground;
-use crate::{nodes, settings};
+use crate::{catering, nodes, settings};
 
 /// One row per feature, in the order of the menu and of `--help`.
 pub fn all() -> Vec<Feature<Ground>> {
     vec![
         Feature::new(accounts),
+        Feature::new(catering::restaurant),
+        Feature::new(catering::printing).section::<print::remote::Settings>("print"),
         Feature::after_links(scales),
         Feature::after_links(business_days),
         // Its section is read by the line to the head office and by the exchange.

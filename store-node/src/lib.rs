@@ -9,6 +9,7 @@
 //!
 //! Must never: decide a price, a tax or a right.
 
+pub mod catering;
 pub mod chain;
 pub mod commands;
 pub mod counter;

@@ -25,6 +25,7 @@ use link::trust::authority::Authority;
 use link::trust::credentials::Credentials;
 use link::{enrolment, trust, uplink};
 use messages::v1::catalogue::Item;
+use messages::v1::licence::Product;
 use messages::v1::settings::Section;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
@@ -34,6 +35,7 @@ use processing::keeper::Door;
 use processing::machine::subordinate::Subordinate;
 use program::feature::Feature;
 use program::settings::Sections;
+use restaurant::tree::{Restaurant, TillDesk};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::Node;
@@ -48,6 +50,7 @@ use web::ops::{self, OpsState, OpsToken};
 use web::server::Serve;
 use web::site::Site;
 
+use crate::catering::Catering;
 use crate::pole::DisplayFactory;
 use crate::training;
 use crate::tree;
@@ -87,6 +90,7 @@ pub struct TillParts {
     pub screen: Option<(ScreenOptions, watch::Sender<bool>)>,
     /// The machine that takes a licensed seat. `None` in demonstrations and replays, which need none.
     pub computer: Option<Computer>,
+    pub product: Product,
 }
 
 /// A running till.
@@ -106,6 +110,9 @@ pub struct TillNode {
     pub database: Database,
     pub catalogue: Catalogue,
     pub licence: Option<Keeper>,
+    /// Both are `None` unless it runs OpenService.
+    pub catering: Option<Catering>,
+    pub desk: Option<TillDesk>,
 }
 
 impl TillNode {
@@ -122,7 +129,8 @@ impl TillNode {
         let printer = parts.counter.printer.clone();
         parts.counter.training.get_or_insert_with(|| training::ground(&folder, printer));
         parts.screen = parts.screen.map(|(options, quit)| (fitted(options, store, &catalogue, &parts.counter), quit));
-        Ok(tree::till(parts, database, catalogue).await)
+        let catering = Catering::open(parts.product, &folder).await?;
+        Ok(tree::till(parts, database, catalogue, catering).await)
     }
 }
 
@@ -190,6 +198,7 @@ pub struct ServerParts {
     pub scales: Vec<ScaleSettings>,
     /// The tills of the store that its settings name.
     pub tills: Vec<String>,
+    /// Also holds the [`Product`], unless that is retail.
     pub sections: Sections,
     /// False in demonstrations and replays, which need no licence.
     pub licensing: bool,
@@ -244,7 +253,9 @@ pub async fn serve_store(
     let ops = OpsState::new(server.node.clone(), token, |_| {}).needing(answering(&server.database));
     let (acceptor, gate) = (server.accept.clone(), server.gate.clone());
     let (tls, site) = (link.listener(listen, &gate)?, server.site.clone());
-    let doors = Doors::new(PeopleTable::new(server.database.clone()), Vec::new(), COOKIE, https);
+    let waiters_of = site.ground::<Restaurant>().and_then(|_| server.node.name().parse().ok());
+    let doors =
+        Doors::new(PeopleTable::new(server.database.clone()).with_waiters(waiters_of), Vec::new(), COOKIE, https);
     let routes = Arc::new(move |config: &mut ServiceConfig| {
         config.app_data(Data::new(doors.clone()));
         ops::configure(config, ops.clone());
@@ -263,7 +274,7 @@ pub async fn serve_till(listen: &str, till: &TillNode, token: OpsToken) -> anyho
     serve(&till.http, Serve { address, tls: None, https: false, threads: HTTP_THREADS, routes }).await
 }
 
-async fn serve(http: &ActorRef<Serve>, serve: Serve) -> anyhow::Result<SocketAddr> {
+pub(crate) async fn serve(http: &ActorRef<Serve>, serve: Serve) -> anyhow::Result<SocketAddr> {
     let listen = serve.address.clone();
     http.ask(serve).await?.with_context(|| format!("cannot listen on {listen}"))
 }

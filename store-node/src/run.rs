@@ -27,6 +27,7 @@ use tokio::sync::watch;
 use web::ops::OpsToken;
 use web::rights::Role;
 
+use crate::catering::print_node::{self, PrintNode};
 use crate::chain;
 use crate::counter;
 use crate::demo::Invitation;
@@ -105,13 +106,29 @@ pub async fn machine(settings: Settings, with_screen: bool) -> anyhow::Result<()
         };
         start.await.or_else(|error| sell_despite(error, "the store server", with_screen))?;
     }
+    let mut printing = None;
+    if let Some(own) = settings.own_print().cloned() {
+        let (store, listen, token) = (settings.store.clone(), settings.listen.clone(), token.clone());
+        let file = print_node::file(&settings.data, &store);
+        let build = move |_| async move { PrintNode::start(&file, &store, &listen, &own, token).await };
+        let start = async {
+            let node = printing.insert(NodeThread::start("print", build).await?).handle();
+            eprintln!("the print server serves its pages at http://{}/", node.address);
+            Ok(show_first_password(node.first_password.as_deref(), with_screen)?)
+        };
+        start.await.or_else(|error| sell_despite(error, "the print server", with_screen))?;
+    }
     let (quit, mut quits) = watch::channel(false);
     if let Some(own) = settings.own_till() {
-        let screen =
-            with_screen.then(|| (ScreenOptions { language: own.language, ..ScreenOptions::default() }, quit.clone()));
+        let screen = with_screen.then(|| {
+            (
+                ScreenOptions { language: own.language, is_counter: own.counter, ..ScreenOptions::default() },
+                quit.clone(),
+            )
+        });
         let node = till.insert(start_till(&settings, own, &local, screen).await?);
         // A till without a server serves its own pages; otherwise the server's pages cover the machine.
-        if settings.own_server().is_none() && !settings.listen.is_empty() {
+        if settings.own_server().is_none() && printing.is_none() && !settings.listen.is_empty() {
             let served = nodes::serve_till(&settings.listen, node, token).await;
             if !with_screen {
                 eprintln!("till {}/{} serves its operations at http://{}/ops", settings.store, own.number, served?);
@@ -131,6 +148,10 @@ pub async fn machine(settings: Settings, with_screen: bool) -> anyhow::Result<()
     if let Some(server) = server {
         stop(&server.handle().node).await;
         server.kill().await;
+    }
+    if let Some(printing) = printing {
+        stop(&printing.handle().node).await;
+        printing.kill().await;
     }
     if let Some(hq) = hq {
         hq.handle().clone().shutdown().await;
@@ -188,6 +209,7 @@ pub(crate) fn claims(settings: &Settings) -> Result<Vec<Claim>, ClaimError> {
     let files = [
         settings.head_office.as_ref().map(|hq| hq.data.join(DATABASE_FILE)),
         settings.own_server().map(|_| nodes::server_file(&settings.data, &settings.store)),
+        settings.own_print().map(|_| print_node::file(&settings.data, &settings.store)),
         settings.own_till().map(|own| nodes::till_file(&settings.data, &settings.store, own.number)),
     ];
     files.iter().flatten().map(|file| Claim::take(file)).collect()
@@ -292,6 +314,7 @@ async fn start_till(
         kept: settings.kept(),
         screen,
         computer: Some(Computer::this()),
+        product: settings.product,
     })
     .await
 }

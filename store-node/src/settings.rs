@@ -11,7 +11,9 @@ use devices::scale::ScaleKind;
 use domain::ids::{StoreId, TillId};
 use hq_node::settings::Settings as HqSettings;
 use link::settings::LinkSettings;
+use messages::v1::licence::Product;
 use migrations::database::{Location, NotPostgres};
+use print::remote::Settings as PrintSettings;
 use program::settings::{self, Sections, SettingsError, from_text};
 use scales::settings::ScaleSetting;
 use serde::de::Error as _;
@@ -23,8 +25,11 @@ use crate::tui::Language;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// The roles of this machine: any of "hq", "server" and "till".
+    /// The roles of this machine: any of "hq", "server", "till" and "print".
     pub roles: Vec<MachineRole>,
+    /// The same on all machines of a store.
+    #[serde(default)]
+    pub product: Product,
     /// The settings file for the role "hq", relative to this file. The commands of `hq-node` read the same one.
     #[serde(default = "default_hq_config")]
     pub hq_config: PathBuf,
@@ -72,9 +77,17 @@ impl Settings {
         self.till.as_ref().filter(|_| self.roles.contains(&MachineRole::Till))
     }
 
+    /// The section of the print server, if this machine has that role.
+    pub fn own_print(&self) -> Option<&PrintSettings> {
+        self.sections.get().filter(|_| self.roles.contains(&MachineRole::Print))
+    }
+
     /// Checks that every node can reach the one above it, and that one backup covers them all.
     fn check_nodes(&self) -> Result<(), &'static str> {
         let hq = self.head_office.as_ref();
+        if self.own_print().is_some() && self.own_server().is_some() {
+            return Err("a store server has its own print server: the role \"print\" is for another machine");
+        }
         if self.own_server().is_some_and(|own| own.hq.is_none()) && !hq.is_some_and(|hq| hq.link.tokens) {
             return Err(
                 "[server] needs the address `hq`, unless this machine has the role \"hq\" and it allows tokens",
@@ -108,6 +121,8 @@ pub enum MachineRole {
     Hq,
     Server,
     Till,
+    /// The print server of a restaurant, apart from its store server.
+    Print,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -185,6 +200,9 @@ pub struct TillNodeSettings {
     /// Language of the screen: "en", "ru" or "uk".
     #[serde(default)]
     pub language: Language,
+    /// In a restaurant: this till works by order numbers, although there are tables.
+    #[serde(default)]
+    pub counter: bool,
     /// Whether an operator who is not on the staff list may work: only for trying things out.
     #[serde(default)]
     pub unknown_operators: bool,
@@ -222,8 +240,8 @@ fn default_listen() -> String {
 pub fn read(file: &Path) -> Result<Settings, SettingsError> {
     let wrong = |reason: String| SettingsError::new(file, reason);
     let sections: Vec<_> = crate::features::all().iter().filter_map(|feature| feature.section).collect();
-    let (own, sections) = settings::read(file, "OPENSTORE_STORE", &sections)?;
-    let mut settings = Settings { sections, ..own };
+    let (own, sections) = settings::read::<Settings>(file, "OPENSTORE_STORE", &sections)?;
+    let mut settings = Settings { sections: sections.with(own.product), ..own };
     if settings.roles.contains(&MachineRole::Hq) {
         let beside = file.with_file_name(&settings.hq_config);
         settings.head_office = Some(HqSettings::read(&beside, &hq_node::features::all())?);
@@ -238,6 +256,10 @@ pub fn read(file: &Path) -> Result<Settings, SettingsError> {
     if settings.roles.contains(&MachineRole::Till) && settings.till.is_none() {
         return missing("till");
     }
+    if settings.roles.contains(&MachineRole::Print) && settings.own_print().is_none() {
+        return missing("print");
+    }
+    settings.sections.get::<PrintSettings>().map_or(Ok(()), PrintSettings::check).map_err(wrong)?;
     settings.check_nodes().map_err(|reason| SettingsError::new(file, reason))?;
     settings.server_location().map_err(|source| SettingsError::new(file, source))?;
     let mut names = BTreeSet::new();

@@ -34,6 +34,7 @@ use till::catalogue::Catalogue;
 use till::{Till, TillPorts, TillRestore};
 use tokio::sync::watch;
 
+use crate::catering::{self, Catering};
 use crate::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
 use crate::pole::Pole;
 use crate::scanner::Scanner;
@@ -46,9 +47,9 @@ const TILL_MAILBOX: usize = 64;
 const TILL_SHUTDOWN: Duration = Duration::from_secs(60);
 
 /// A till: the line to its store, the till itself, the view for its screens, and the screen.
-pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) -> TillNode {
+pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue, catering: Option<Catering>) -> TillNode {
     let TillParts { settings, data, clock, disk, device, counter, display, scanner, .. } = parts;
-    let TillParts { dial, token, credentials, reconnect, screen, .. } = parts;
+    let TillParts { dial, token, credentials, reconnect, screen, product, .. } = parts;
     let (store, number) = (settings.store.clone(), settings.till);
     let me = till_peer(&store, number);
     let mut tree = Tree::new(me.name.clone());
@@ -73,9 +74,14 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
         uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())
     }));
     // It stops before the uplink, so that it can give its seat back.
-    let licence = parts.computer.map(|computer| Keeper::retail(&folder, computer, clock.clone(), uplink.reference()));
+    let licence =
+        parts.computer.map(|computer| Keeper::new(product, &folder, computer, clock.clone(), uplink.reference()));
     let keeper =
         licence.clone().map(|keeper| tree.child(ChildSpec::of("line/licence", "lease_keeper", move || keeper.clone())));
+
+    // Orders and kitchen printers fail on their own too.
+    let desk = catering.as_ref().map(|catering| catering.grow_desk(&mut tree, number, &clock, uplink.reference()));
+    let language = screen.as_ref().map(|(options, _)| options.language).unwrap_or_default();
 
     // A till that fails comes back with the same open receipt.
     tree.group("sales", Strategy::OneForOne);
@@ -91,7 +97,7 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
         outbox_bell: Some(outbox_bell),
         compared: Some(compared.clone()),
         counter,
-        participants: Vec::new(),
+        participants: desk.iter().map(|desk| catering::participant(desk, language)).collect(),
         licence: keeper.map(|keeper| keeper.reference()),
     };
     let (trouble, troubles) = watch::channel(None);
@@ -113,7 +119,7 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
     }
     if let Some((options, quit)) = screen {
         let codes = options.scanner.clone();
-        let options = ScreenOptions { trouble: Some(troubles), ..options };
+        let options = ScreenOptions { trouble: Some(troubles), desk: desk.clone(), ..options };
         let screen = CashierScreen::spec("screen/cashier", till.reference(), seen.clone(), options, quit);
         let cashier = tree.child(screen);
         // Started after the screen, so that the screen does not restart with it.
@@ -135,6 +141,8 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
         database,
         catalogue,
         licence,
+        catering,
+        desk,
     }
 }
 
@@ -142,6 +150,8 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue) ->
 pub struct Ground {
     pub parts: ServerParts,
     pub scales_database: Database,
+    /// `None` unless the store runs OpenService.
+    pub catering: Option<Catering>,
     /// The store's part of the account book, and its line to the head office.
     pub accounts: Talk,
     /// Takes requests for the head office.
@@ -161,6 +171,7 @@ pub async fn server(
     let (store, clock, dial) = (parts.store.clone(), parts.clock.clone(), parts.dial.clone());
     let folder = nodes::store_folder(&parts.data, &store);
     let me = Peer { name: store.to_string(), role: PeerRole::Store };
+    let catering = Catering::open(parts.sections.get().copied().unwrap_or_default(), &folder).await?;
     let mut tree = Tree::new(me.name.clone());
     let http = web::server::grow(&mut tree);
     let (committed, datasets_changed) = (Bell::new(), Bell::new());
@@ -192,7 +203,14 @@ pub async fn server(
     let mut host =
         Host { tree, folder, database, clock, sections, committed, datasets, datasets_changed, apply, answer };
     let accounts = Talk { door: Door::default(), line: above };
-    let ground = Ground { parts, scales_database, accounts, above: uplink.reference(), shop: watch::Sender::default() };
+    let ground = Ground {
+        parts,
+        scales_database,
+        catering,
+        accounts,
+        above: uplink.reference(),
+        shop: watch::Sender::default(),
+    };
     let (links, site) = host.grow(&format!("Store {store}"), features, &ground, |host| {
         let settings = DownlinkSettings { own_datasets, ..DownlinkSettings::new(me).datasets(&DATASETS) };
         let build = host.downlinks(settings, ground.parts.admit.clone());

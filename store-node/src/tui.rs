@@ -28,6 +28,7 @@ pub mod model;
 pub mod screen;
 pub mod shop;
 pub mod texts;
+pub mod waiter;
 pub mod wedge;
 
 pub use cashier_screen::{CashierScreen, Finder, Scanned, ScreenOptions, Setting};

@@ -187,6 +187,7 @@ impl Chain {
             credentials: None,
             reconnect: RECONNECT,
             kept: None,
+            product: Default::default(),
             screen: None,
             computer: Some(computer),
         };

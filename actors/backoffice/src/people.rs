@@ -47,15 +47,14 @@ pub async fn open_session(
     Ok(())
 }
 
-/// The account of an unexpired session, if it is still enabled.
+/// Whose unexpired session this is.
 pub async fn of_session(
     database: &impl ConnectionTrait,
     token_hash: &[u8],
     now_ms: i64,
-) -> Result<Option<Account>, DbErr> {
+) -> Result<Option<String>, DbErr> {
     let found = session::Entity::find_by_id(token_hash.to_vec()).one(database).await?;
-    let Some(open) = found.filter(|open| open.expires_ms > now_ms) else { return Ok(None) };
-    Ok(find(database, &open.user_name).await?.filter(|account| account.enabled))
+    Ok(found.filter(|open| open.expires_ms > now_ms).map(|open| open.user_name))
 }
 
 pub async fn end_session(database: &impl ConnectionTrait, token_hash: &[u8]) -> Result<(), DbErr> {

@@ -1,9 +1,13 @@
 //! Who may sign in to the pages of this node: rows of the back office, as the page kit expects them.
 
+use domain::ids::StoreId;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use messages::codec::from_body;
+use messages::v1::catalogue::{OPERATORS, Operator};
 use migrations::database::Database;
-use sea_orm::DbErr;
+use migrations::entity::dataset_row;
+use sea_orm::{DbErr, EntityTrait};
 use web::doors::{People, Person, Visitor};
 use web::password::{self, PasswordError};
 use web::rights::{Role, Stores};
@@ -13,16 +17,32 @@ use crate::people::{self, Account};
 
 /// The first user, when there is nobody else yet.
 pub const FIRST_NAME: &str = "admin";
+/// Precedes an operator's number in a session. The name of an account never begins with a space.
+const WAITER: &str = " operator ";
 
 /// People and sessions in the node's database.
 #[derive(Clone, Debug)]
 pub struct PeopleTable {
     database: Database,
+    /// The store whose till operators may sign in as waiters, with their numbers and PINs.
+    waiters_of: Option<StoreId>,
 }
 
 impl PeopleTable {
     pub fn new(database: Database) -> PeopleTable {
-        PeopleTable { database }
+        PeopleTable { database, waiters_of: None }
+    }
+
+    #[must_use]
+    pub fn with_waiters(self, waiters_of: Option<StoreId>) -> PeopleTable {
+        PeopleTable { waiters_of, ..self }
+    }
+
+    async fn waiter(&self, number: &str) -> Result<Option<Operator>, String> {
+        let Some(store) = &self.waiters_of else { return Ok(None) };
+        let row = dataset_row::Entity::find_by_id((OPERATORS.to_owned(), number.to_owned()));
+        let row = row.one(&self.database.reader).await.map_err(told)?.filter(|row| !row.deleted);
+        Ok(row.and_then(|row| from_body::<Operator>(&row.body).ok()).filter(|operator| operator.works_in(store)))
     }
 }
 
@@ -48,7 +68,18 @@ fn told(error: DbErr) -> String {
 
 impl People for PeopleTable {
     fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Person>, String>> {
-        async move { Ok(people::find(&self.database.reader, name).await.map_err(told)?.and_then(person)) }.boxed()
+        async move {
+            if let Some(account) = people::find(&self.database.reader, name).await.map_err(told)? {
+                return Ok(person(account));
+            }
+            Ok(self.waiter(name).await?.map(|operator| Person {
+                name: format!("{WAITER}{name}"),
+                role: Role::Waiter,
+                password_hash: operator.pin_hash,
+                enabled: true,
+            }))
+        }
+        .boxed()
     }
 
     fn open_session(
@@ -67,8 +98,19 @@ impl People for PeopleTable {
 
     fn of_session(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Visitor>, String>> {
         async move {
-            let account = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(told)?;
-            let Some(account) = account else { return Ok(None) };
+            let name = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(told)?;
+            let Some(name) = name else { return Ok(None) };
+            if let Some(number) = name.strip_prefix(WAITER) {
+                let (role, stores, language) = (Role::Waiter, Stores::default(), Language::default());
+                return Ok(self.waiter(number).await?.map(|Operator { name, .. }| Visitor {
+                    name,
+                    role,
+                    stores,
+                    language,
+                }));
+            }
+            let account = people::find(&self.database.reader, &name).await.map_err(told)?;
+            let Some(account) = account.filter(|account| account.enabled) else { return Ok(None) };
             let stores = stores_of(&account).map_err(|error| error.to_string())?;
             Ok(person(account).map(|person| Visitor {
                 name: person.name,

@@ -1,5 +1,5 @@
-//! Scarce things that a receipt reserves before it is paid: marked units, points, gift cards and customers' money;
-//! later seats and restaurant checks.
+//! Scarce things that a receipt reserves before it is paid: marked units, points, gift cards, customers' money and
+//! restaurant checks.
 //!
 //! One protocol for all: `claim → extend → pin → confirm | release`. The owner of the thing grants a claim for a while;
 //! the payment extends it; once the fiscal device is asked it is pinned and does not lapse; the closed receipt confirms
@@ -20,6 +20,8 @@ use crate::word::word_of;
 pub enum ClaimKind {
     /// A marked unit, by the identity of its code.
     Mark,
+    /// A restaurant check, or an equal part of one.
+    Check,
     /// Points of a customer, by operation number, as are the kinds below.
     Points,
     Gift,
@@ -30,7 +32,7 @@ pub enum ClaimKind {
 impl ClaimKind {
     /// It is held by the processing centre of customer accounts.
     pub fn is_of_account(self) -> bool {
-        self != ClaimKind::Mark
+        !matches!(self, ClaimKind::Mark | ClaimKind::Check)
     }
 
     /// Its name in tables and messages.

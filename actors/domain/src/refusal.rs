@@ -94,6 +94,8 @@ pub enum Refusal {
     VoidTooMuch { line: u32, there_is: Quantity },
     #[error("the sum of line {0} is fixed by its label or its sale: void the whole line and enter it again")]
     FixedSum(u32),
+    #[error("this belongs to a check: cancel the receipt, and the check is open again")]
+    OnCheck,
     #[error("the code is not known: {0}")]
     UnknownCode(String),
     #[error("misread code: its last digit should be {expected}")]

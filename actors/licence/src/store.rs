@@ -15,6 +15,7 @@ use link::apply::Peer;
 use link::requests::{Answer, LICENCE_CHECK_IN, LICENCE_HEARTBEAT, Question, RequestError, put};
 use link::uplink::ASK_WITHIN;
 use messages::codec::{from_body, to_body};
+use messages::v1::licence::Product;
 use program::feature::{Grown, Host};
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
@@ -45,6 +46,7 @@ pub fn grow(
     let agent = Agent {
         store: store.clone(),
         expected: Arc::new(numbers(tills)),
+        product: host.sections.get().copied().unwrap_or_default(),
         modules,
         clock: host.clock.clone(),
         above,
@@ -86,6 +88,7 @@ fn numbers(names: &[String]) -> BTreeSet<TillId> {
 pub struct Agent {
     store: StoreId,
     expected: Arc<BTreeSet<TillId>>,
+    product: Product,
     modules: Vec<String>,
     clock: Clock,
     above: ActorRef<Question>,
@@ -121,7 +124,8 @@ impl Agent {
     }
 
     async fn ask_head_office(&self) -> Result<(), RequestError> {
-        let mut check_in = self.leases.lock().check_in(&self.expected, &self.modules, self.clock.now_ms());
+        let mut check_in =
+            self.leases.lock().check_in(&self.expected, self.product, &self.modules, self.clock.now_ms());
         // A restart must not bring back seats that were released.
         check_in.release.take_if(|_| !self.leases.is_saved());
         let answer = put(&self.above, LICENCE_CHECK_IN, to_body(&check_in), ASK_WITHIN).await?;

@@ -10,14 +10,13 @@ use std::time::Duration;
 use link::requests::{LICENCE_HEARTBEAT, Question, RequestError, put};
 use link::uplink::ASK_WITHIN;
 use messages::codec::{from_body, to_body};
-use messages::v1::licence::{CheckLicence, LicenceNotice, NextShift};
+use messages::v1::licence::{CheckLicence, LicenceNotice, NextShift, Product};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::spec::StartError;
 use serde_json::{Value, json};
 
-use crate::documents::RETAIL;
 use crate::fingerprint::Computer;
 use crate::grace::{Stage, Trouble};
 use crate::heartbeat::{Heartbeat, OFFLINE_PAUSE, Occasion, PAUSE, Reply, SHORT_PAUSE};
@@ -39,9 +38,14 @@ pub struct Keeper {
 }
 
 impl Keeper {
-    /// For a retail till whose files are in `folder`.
-    pub fn retail(folder: &Path, computer: Computer, clock: Clock, store: ActorRef<Question>) -> Keeper {
-        let beat = Heartbeat { product: RETAIL.to_owned(), modules: Vec::new(), computer, occasion: Occasion::Routine };
+    /// For a till whose files are in `folder`.
+    pub fn new(product: Product, folder: &Path, computer: Computer, clock: Clock, store: ActorRef<Question>) -> Keeper {
+        let beat = Heartbeat {
+            product: product.name().to_owned(),
+            modules: Vec::new(),
+            computer,
+            occasion: Occasion::Routine,
+        };
         Keeper { beat: Arc::new(beat), clock, store, seat: StateFile::open(folder), has_asked: Arc::default() }
     }
 

@@ -43,6 +43,8 @@ pub const TILL_PRESENCE: u32 = 14;
 pub const LICENCE_CHECK_IN: u32 = 15;
 /// A till takes, renews or gives back its seat at its store. Licensing defines both bodies.
 pub const LICENCE_HEARTBEAT: u32 = 16;
+/// A till gives its restaurant server what was ordered, and gets what has changed. The restaurant defines both bodies.
+pub const ORDERS: u32 = 17;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));
@@ -105,6 +107,14 @@ pub struct Question {
 #[derive(Debug)]
 pub struct Answering(pub(crate) oneshot::Receiver<Result<Vec<u8>, RequestError>>);
 
+impl Answering {
+    /// After an error the other node may have got the request all the same.
+    pub async fn within(self, deadline: Duration) -> Result<Vec<u8>, RequestError> {
+        let answer = tokio::time::timeout(deadline, self.0).await.map_err(|_| RequestError::Deadline)?;
+        answer.unwrap_or(Err(RequestError::NoLine))
+    }
+}
+
 /// Ask the node above, with a timeout. Other requests can run concurrently.
 pub async fn put(
     above: &ActorRef<Question>,
@@ -116,7 +126,7 @@ pub async fn put(
         // An uplink that is being restarted has no line at the moment.
         let answering =
             above.ask_within(within, Question { type_id, body }).await.unwrap_or(Err(RequestError::NoLine))?;
-        answering.0.await.unwrap_or(Err(RequestError::NoLine))
+        answering.within(within).await
     };
     tokio::time::timeout(within, asked).await.unwrap_or(Err(RequestError::Deadline))
 }

@@ -4,6 +4,7 @@ pub mod accounts;
 pub mod catalogue;
 pub mod document;
 pub mod exchange;
+pub mod kitchen;
 pub mod licence;
 pub mod receipt;
 pub mod requests;

@@ -23,8 +23,8 @@ use web::texts::{Texts, Words};
 use crate::StoreScales;
 use crate::shop::ShopNow;
 
-/// For the whole store server: nothing there takes JSON, and forms name up to a page of labels.
-pub const LIMITS: Limits = Limits { json_bytes_max: 16 * 1024, form_bytes_max: 256 * 1024 };
+/// For the whole store server: nothing there takes JSON, and the largest form holds a restaurant's modifiers.
+pub const LIMITS: Limits = Limits { json_bytes_max: 16 * 1024, form_bytes_max: 1024 * 1024 };
 
 /// What the pages are drawn from.
 #[derive(Clone)]

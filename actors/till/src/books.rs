@@ -142,7 +142,7 @@ impl Books {
     }
 
     /// The kind of the open receipt, or of the next one.
-    pub(crate) fn next_kind(&self) -> ReceiptKind {
+    pub fn next_kind(&self) -> ReceiptKind {
         self.receipt.as_ref().map_or(self.desk().kind, |receipt| receipt.opening().kind)
     }
 

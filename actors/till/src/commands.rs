@@ -163,6 +163,8 @@ impl Till {
             Do::OpenDrawer { reason } => open_drawer(books, devices, reason).await,
             Do::ListReceipts => list_receipts(books).await,
             Do::Reprint { sequence } => devices.reprint(books, sequence).await,
+            Do::Permit(asked) => books.require(asked).await.map(|()| TillReply::default()),
+            Do::PrintSlip(slip) => devices.print_slip(books, slip).await,
             Do::Train { on: true } => self.begin_training().await,
             Do::Train { on: false } | Do::Answer(_) | Do::Approve { .. } | Do::Decline => {
                 Err(refused(Refusal::NothingAsked))

@@ -38,6 +38,10 @@ impl Till {
         if self.books.desk().linked.is_some() {
             return Err(refused(Refusal::ExchangeOpen));
         }
+        if self.books.receipt().is_some_and(|open| open.live_lines().any(|line| line.source == LineSource::Ordered)) {
+            // Parking frees the check, which could then be paid twice.
+            return Err(refused(Refusal::OnCheck));
+        }
         if asked(&self.books).is_some() {
             return self.park_unsettled(name).await;
         }

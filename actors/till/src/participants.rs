@@ -41,6 +41,9 @@ pub enum Moment<'a> {
     /// The receipt has ended. Closing confirms the claims of lines that were not voided; cancelling or parking releases
     /// all claims.
     Ended(&'a EndedReceipt),
+    /// This receipt is not open and never ended: it was not begun after all, or was lost with the database. Claims that
+    /// were never extended can be released; a person must resolve the others.
+    Unknown(ReceiptId),
 }
 
 /// The records to commit, from [`Books::adding`] and [`Books::decide`], or a refusal.
@@ -132,14 +135,13 @@ impl Participants {
         }
     }
 
-    /// A receipt unknown to this till was never opened or was lost with its database: its claims lapse, or a person
-    /// resolves them.
     pub(crate) async fn tell_ends(&mut self, books: &Books) {
         for one in &mut self.all {
-            for uid in one.holds().await.into_iter().filter(|uid| *uid != books.uid()) {
+            for uid in one.holds().await.into_iter().filter(|uid| books.receipt().is_none() || *uid != books.uid()) {
                 let told = match records::ended(&books.database, uid).await.map_err(not_read) {
                     Ok(Some(ended)) => one.at(Moment::Ended(&ended), books).await.map(drop),
-                    other => other.map(drop),
+                    Ok(None) => one.at(Moment::Unknown(uid), books).await.map(drop),
+                    Err(error) => Err(error),
                 };
                 if let Err(error) = told {
                     tracing::warn!(till = %books.settings.till, %uid, %error, "will retry reporting a receipt's end");

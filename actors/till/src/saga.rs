@@ -3,7 +3,7 @@
 
 use devices::fiscal::{FiscalError, FiscalReceipt};
 use domain::money::Money;
-use domain::receipt::{Baseline, Event, Input, Receipt, Sign, State};
+use domain::receipt::{Baseline, Event, Input, Line, LineSource, Receipt, Sign, State};
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use messages::v1::document::{AuditKind, Document, ReceiptCancelled};
@@ -120,7 +120,9 @@ impl Till {
     /// first.
     pub(crate) async fn cancel(&mut self) -> Result<TillReply, TillError> {
         let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
-        let untouched = receipt.lines().is_empty();
+        // The lines of a check are still owed afterwards, so cancelling hides nothing.
+        let is_check = |line: &Line| line.source == LineSource::Ordered;
+        let untouched = receipt.lines().iter().all(is_check) && receipt.tenders().is_empty();
         // The goods of such a return have already paid for a sale: without it the books do not balance.
         let right = if ends_exchange(receipt) { Right::ResolveConflict } else { Right::CancelReceipt };
         self.device_did_nothing().await?;

@@ -15,10 +15,13 @@ pub enum Role {
     StoreAdmin,
     /// A web shop or an app: customers pay there.
     Shop,
+    /// Waiters and cooks. At a store, the people of the tills have this role.
+    Waiter,
 }
 
 impl Role {
-    pub const ALL: [Role; 5] = [Role::HqAnalyst, Role::HqAdmin, Role::Operator, Role::StoreAdmin, Role::Shop];
+    pub const ALL: [Role; 6] =
+        [Role::HqAnalyst, Role::HqAdmin, Role::Operator, Role::StoreAdmin, Role::Shop, Role::Waiter];
 
     pub fn rights(self) -> &'static [Right] {
         match self {
@@ -37,8 +40,11 @@ impl Role {
                 Right::CloseDays,
                 Right::FreeSeats,
                 Right::OperateExchange,
+                Right::ServeGuests,
+                Right::SetUpRestaurant,
             ],
             Role::Shop => &[Right::ViewAccounts, Right::UseAccounts],
+            Role::Waiter => &[Right::ServeGuests],
         }
     }
 
@@ -58,7 +64,7 @@ impl fmt::Display for Role {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("\"{text}\" is not a role: hq_analyst, hq_admin, operator, store_admin or shop is expected")]
+#[error("\"{text}\" is not a role: hq_analyst, hq_admin, operator, store_admin, shop or waiter is expected")]
 pub struct NotRole {
     text: String,
 }
@@ -157,5 +163,9 @@ rights! {
     FreeSeats: "free licensed seats",
     /// See what was exchanged with other back-offices, which includes sales, and send it again.
     OperateExchange: "operate the exchange",
+    /// Take orders, work a kitchen screen, keep the stop list, and decide about unprinted tickets.
+    ServeGuests: "serve guests",
+    /// Change the menu, tables, printers and routes.
+    SetUpRestaurant: "set up the restaurant",
     OperateNode: "operate the node",
 }

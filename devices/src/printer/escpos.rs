@@ -224,6 +224,14 @@ impl ReceiptPrinter for EscPos {
         })
     }
 
+    fn proves(&self) -> bool {
+        self.settings.proves
+    }
+
+    fn number_from(&mut self, number: u16) {
+        self.proof_number = number.wrapping_sub(1);
+    }
+
     fn open_drawer(&mut self, drawer: DrawerPin) -> BoxFuture<'_, Result<(), PrinterError>> {
         Box::pin(self.pulse(drawer))
     }

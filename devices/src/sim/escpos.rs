@@ -67,6 +67,11 @@ impl PrinterHandle {
         self.lock().paper.iter().cloned().collect()
     }
 
+    /// Forget the paper that has come out so far.
+    pub fn tear_off(&self) {
+        self.lock().paper.clear();
+    }
+
     /// How many times a connected drawer was opened.
     pub fn pulses(&self) -> usize {
         self.lock().pulses

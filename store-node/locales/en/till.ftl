@@ -333,6 +333,7 @@ refusal-no-such-line = there is no such line
 refusal-line-voided = the line is void already
 refusal-void-too-much = that is more than the line has
 refusal-fixed-sum = the sum is fixed by a label: void it and enter it again
+refusal-on-check = this belongs to a check: cancel the receipt (F9 9), and the check is open again
 refusal-empty-receipt = the receipt has no lines to pay for
 refusal-tender-not-taken = this till does not take this kind of payment
 refusal-over-due = only { $amount } is due, and only cash gives change

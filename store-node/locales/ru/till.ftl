@@ -343,6 +343,7 @@ refusal-no-such-line = нет такой строки
 refusal-line-voided = строка уже сторнирована
 refusal-void-too-much = в строке нет столько для сторно
 refusal-fixed-sum = сумма задана этикеткой: сторно и ввод заново
+refusal-on-check = это позиция счёта: отмените чек (F9 9), и счёт снова откроется
 refusal-empty-receipt = в чеке нет позиций к оплате
 refusal-tender-not-taken = этот вид оплаты касса не принимает
 refusal-over-due = к оплате { $amount }; сдача только с наличных

@@ -24,6 +24,7 @@ use messages::v1::catalogue::Item;
 use messages::v1::settings::{Bindings, CashRules, EntryLimits, QuickKeys};
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
+use restaurant::tree::TillDesk;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, StartError};
@@ -62,6 +63,10 @@ pub struct ScreenOptions {
     pub cash: Setting<CashRules>,
     /// Why the till cannot start; none while it can.
     pub trouble: Option<watch::Receiver<Option<String>>>,
+    /// In a restaurant, what the waiter's screen works with.
+    pub desk: Option<TillDesk>,
+    /// That screen works by order numbers even if there are tables.
+    pub is_counter: bool,
 }
 
 impl Default for ScreenOptions {
@@ -77,6 +82,8 @@ impl Default for ScreenOptions {
             quick_keys: Arc::new(QuickKeys::default),
             cash: Arc::new(CashRules::default),
             trouble: None,
+            desk: None,
+            is_counter: false,
         }
     }
 }

@@ -4,6 +4,7 @@
 mod dialog;
 mod digits;
 mod figures;
+mod panes;
 mod table;
 
 use ratatui::Frame;
@@ -79,6 +80,27 @@ pub fn draw(model: &ViewModel, frame: &mut Frame<'_>) {
     let places = Places::of(area);
     let buffer = frame.buffer_mut();
     self::frame(model, area, &places, buffer);
+    let over = Rect { y: area.y + 1, height: places.second_rule - area.y - 1, ..places.table };
+    match &model.panes {
+        Some(shown) => panes::draw(shown, over, buffer),
+        None => receipt(model, area, &places, buffer),
+    }
+    status(model, places.status, buffer);
+    let mut cursor = prompt(&model.prompt, places.prompt, buffer);
+    if let Some(shown) = &model.dialog {
+        cursor = dialog::draw(shown, over, buffer);
+    }
+    if let Some(shown) = &model.message {
+        // A box leaves the total in sight, unless the place above it is taken by a dialog.
+        let box_end = if model.dialog.is_some() || model.panes.is_some() { places.second_rule } else { places.total.y };
+        message(shown, places.message, box_end, buffer);
+    }
+    if let Some(cursor) = cursor {
+        frame.set_cursor_position(cursor);
+    }
+}
+
+fn receipt(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
     let panel = if area.width >= PANEL_FROM { PANEL } else { 0 };
     let receipt = Rect { width: places.table.width - panel, ..places.table };
     table::draw(&model.table, receipt, buffer);
@@ -87,20 +109,6 @@ pub fn draw(model: &ViewModel, frame: &mut Frame<'_>) {
     }
     figures::last(&model.last, model.change.as_ref(), places.last, buffer);
     figures::total(&model.total, places.total, buffer);
-    status(model, places.status, buffer);
-    let mut cursor = prompt(&model.prompt, places.prompt, buffer);
-    if let Some(shown) = &model.dialog {
-        let over = Rect { y: area.y + 1, height: places.second_rule - area.y - 1, ..places.table };
-        cursor = dialog::draw(shown, over, buffer);
-    }
-    if let Some(shown) = &model.message {
-        // A box leaves the total in sight, unless the place above it is taken by a dialog.
-        let box_end = if model.dialog.is_some() { places.second_rule } else { places.total.y };
-        message(shown, places.message, box_end, buffer);
-    }
-    if let Some(cursor) = cursor {
-        frame.set_cursor_position(cursor);
-    }
 }
 
 fn frame(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
@@ -121,7 +129,7 @@ fn frame(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
         .title_top(Line::from(Span::styled(document, QUIET)).right_aligned())
         .title_bottom(keys(model, area.width - 2))
         .render(area, buffer);
-    for y in [places.first_rule, places.second_rule, places.third_rule] {
+    for y in [places.first_rule, places.second_rule, places.third_rule].into_iter().skip(model.panes.iter().len()) {
         let line = rule(&model.training, area.width - 2);
         buffer.set_string(area.x, y, format!("{left}{line}{right}"), style);
     }

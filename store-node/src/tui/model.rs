@@ -39,6 +39,8 @@ pub struct ViewModel {
     /// The change, shown beside `last` while paying.
     pub change: Option<Figure>,
     pub total: Figure,
+    /// Shown instead of the table and the figures.
+    pub panes: Option<[Pane; 2]>,
     /// A box over the receipt.
     pub dialog: Option<Dialog>,
     pub message: Option<Message>,
@@ -52,7 +54,7 @@ pub struct ViewModel {
     pub panel: Vec<(String, String)>,
     /// The word repeated across the frame in training; empty otherwise.
     pub training: String,
-    /// Licence trouble, shown on the rule above the status line.
+    /// Trouble with the licence or the kitchen, shown on the rule above the status line.
     pub banner: Option<String>,
     pub too_small: String,
 }
@@ -76,6 +78,32 @@ pub struct Row {
     pub voided: bool,
     pub selected: bool,
     pub last: bool,
+}
+
+/// A list that scrolls between its title and its foot.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Pane {
+    pub title: PaneRow,
+    pub rows: Vec<PaneRow>,
+    pub foot: Vec<PaneRow>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PaneRow {
+    pub left: String,
+    pub right: String,
+    pub tone: Tone,
+    pub is_selected: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Tone {
+    #[default]
+    Plain,
+    Heading,
+    Good,
+    Attention,
+    Bad,
 }
 
 /// A figure that is readable from two metres, with its captions.
@@ -201,6 +229,7 @@ impl ViewModel {
             last,
             change,
             total,
+            panes: None,
             dialog: dialogs::dialog(screen, view, stage, texts, now),
             message: frame::message(screen, view, texts),
             prompt: frame::prompt(screen, view, stage, texts, busy),

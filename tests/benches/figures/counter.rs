@@ -130,6 +130,7 @@ impl Counter {
             credentials: None,
             reconnect: TILL_RECONNECT,
             kept: None,
+            product: Default::default(),
             screen: None,
             computer: None,
         });

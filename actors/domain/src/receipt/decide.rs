@@ -310,9 +310,14 @@ impl Receipt {
         if line.voided { Err(Refusal::LineVoided(number)) } else { Ok(line) }
     }
 
-    fn decide_quantity(&self, number: u32, quantity: Quantity) -> Result<Vec<Event>, Refusal> {
+    fn line_to_change(&self, number: u32) -> Result<&Line, Refusal> {
         self.lines_may_change()?;
         let line = self.live_line(number)?;
+        if line.source == LineSource::Ordered { Err(Refusal::OnCheck) } else { Ok(line) }
+    }
+
+    fn decide_quantity(&self, number: u32, quantity: Quantity) -> Result<Vec<Event>, Refusal> {
+        let line = self.line_to_change(number)?;
         if line.source.has_fixed_sum() {
             return Err(Refusal::FixedSum(number));
         }
@@ -379,8 +384,7 @@ impl Receipt {
     }
 
     fn decide_price(&self, number: u32, price: Money, reason: &str) -> Result<Vec<Event>, Refusal> {
-        self.lines_may_change()?;
-        let line = self.live_line(number)?;
+        let line = self.line_to_change(number)?;
         if line.source.has_fixed_sum() {
             return Err(Refusal::FixedSum(number));
         }
@@ -396,8 +400,7 @@ impl Receipt {
     }
 
     fn decide_void(&self, number: u32, quantity: Option<Quantity>) -> Result<Vec<Event>, Refusal> {
-        self.lines_may_change()?;
-        let line = self.live_line(number)?;
+        let line = self.line_to_change(number)?;
         let voided = quantity.unwrap_or(line.quantity);
         if !voided.is_positive() {
             return Err(Refusal::QuantityNotPositive);

@@ -64,12 +64,14 @@ pub enum LineSource {
     Label,
     /// A sold line is returned, at its share of the sale.
     Returned,
+    /// A line of a restaurant check, which alone may change it.
+    Ordered,
 }
 
 impl LineSource {
     /// The sum does not follow from price and quantity.
     pub fn has_fixed_sum(self) -> bool {
-        matches!(self, LineSource::Label | LineSource::Returned)
+        matches!(self, LineSource::Label | LineSource::Returned | LineSource::Ordered)
     }
 }
 

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use domain::ids::{StoreId, TillId};
+use messages::v1::licence::Product;
 use serde::{Deserialize, Serialize};
 
 use crate::check_in::{CheckIn, Grant, MACHINES_MAX, Machine};
-use crate::documents::{Lease, RETAIL, Release, Seats, seats_of};
+use crate::documents::{Lease, Release, Seats, seats_of};
 use crate::fingerprint::Computer;
 use crate::grace::{Stage, Trouble};
 use crate::heartbeat::{Heartbeat, LEASE_MS, Occasion, Reply, Terms};
@@ -169,13 +170,19 @@ impl Leases {
     }
 
     /// Asks for seats for `expected` tills too, so that they can start while the line to the head office is down.
-    pub fn check_in(&mut self, expected: &BTreeSet<TillId>, modules: &[String], clock_ms: i64) -> CheckIn {
+    pub fn check_in(
+        &mut self,
+        expected: &BTreeSet<TillId>,
+        product: Product,
+        modules: &[String],
+        clock_ms: i64,
+    ) -> CheckIn {
         self.sweep(clock_ms);
         let mut wanted = self.count(|_| true);
         // Dropped ones too: their replacements will need the seats.
         let unseen = expected.iter().filter(|till| !self.knows(**till));
         for _ in unseen.take(MACHINES_MAX.saturating_sub(self.machines.len())) {
-            *wanted.entry(RETAIL.to_owned()).or_default() += 1;
+            *wanted.entry(product.name().to_owned()).or_default() += 1;
         }
         let release = |Terms { allotment, .. }: &Terms| {
             let release = Release { store: allotment.store.clone(), serial: allotment.serial, keeps: self.keeps() };

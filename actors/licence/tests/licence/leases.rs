@@ -47,7 +47,7 @@ impl Store {
 
     fn ask(&mut self, pool: &mut Pool, now_ms: i64) -> Grant {
         pool.tick(now_ms);
-        pool.check_in(&mut self.share, &self.leases.check_in(&[TillId(1)].into(), &[], now_ms))
+        pool.check_in(&mut self.share, &self.leases.check_in(&[TillId(1)].into(), Default::default(), &[], now_ms))
     }
 
     fn accept(&mut self, grant: Grant, now_ms: i64) -> Result<(), Reason> {

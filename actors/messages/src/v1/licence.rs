@@ -35,3 +35,21 @@ pub enum NextShift {
     /// It opens only for returns.
     Refused,
 }
+
+/// What a store's machines run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Product {
+    /// Retail.
+    #[default]
+    Store,
+    /// Catering: all of retail, with orders and a kitchen.
+    Service,
+}
+
+impl Product {
+    /// Its name in settings and licences.
+    pub fn name(self) -> &'static str {
+        domain::word::word_of(&self)
+    }
+}

@@ -8,6 +8,7 @@ use domain::reason::Reason;
 pub use domain::receipt::DiscountBy;
 use domain::receipt::ReceiptKind;
 use domain::refusal::Facts;
+use domain::rights::Asked;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
@@ -215,6 +216,10 @@ pub enum TillCommand {
     Reprint {
         sequence: Option<u64>,
     },
+    /// Succeed if the operator or a supervisor allows this: for what a product does outside of receipts.
+    Permit(Asked),
+    /// Print a document that is not fiscal, such as a pre-bill.
+    PrintSlip(Slip),
     /// Turn training on or off. Nothing done in training is kept.
     Train {
         on: bool,
@@ -271,6 +276,15 @@ pub enum Answer {
     Quantity(Quantity),
     Gift(String),
     Pin(String),
+}
+
+/// A document that is not fiscal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Slip {
+    /// The left and the right side of each row.
+    pub rows: Vec<(String, String)>,
+    /// Printed below them as a QR code, unless empty.
+    pub code: String,
 }
 
 /// What a person counted in the drawer.

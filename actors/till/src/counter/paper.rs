@@ -1,14 +1,14 @@
 //! Opening the drawer and printing the receipt. Reprints are always marked as copies and counted.
 
-use devices::printer::PrintLine;
 use devices::printer::escpos::to_text;
+use devices::printer::{PrintLine, rows};
 use domain::reason::Reason;
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use domain::tender::TenderKind;
 use messages::v1::document::{AuditKind, AuditNoted};
 use messages::v1::settings::ReceiptText;
-use messages::v1::till::{TillError, TillReply};
+use messages::v1::till::{Slip, TillError, TillReply};
 
 use super::Devices;
 use crate::books::{Books, not_read, refused};
@@ -44,6 +44,15 @@ impl Devices {
         let printed = Changes::of(vec![Record::Reprinted { sequence: receipt.sequence, copy }]).noting(note);
         books.commit(permitted.and(Changes { copied: Some(receipt.sequence), ..printed })).await?;
         Ok(TillReply { receipt: Some(Box::new(receipt)), notes: vec![format!("copy {copy}")], ..TillReply::default() })
+    }
+
+    pub(crate) async fn print_slip(&mut self, books: &Books, slip: Slip) -> Result<TillReply, TillError> {
+        books.signed_on()?;
+        let settings = books.section::<ReceiptText>();
+        // A fiscal device prints only text.
+        let code = if self.printer.is_some() { slip.code.as_str() } else { "" };
+        self.print(&rows::document(&slip.rows, code, settings.columns as usize), &settings).await?;
+        Ok(TillReply::default())
     }
 
     /// Opens the drawer and prints, once the receipt is stored. A restart does not repeat this.

@@ -65,6 +65,8 @@ right-name = { $id ->
     [ManageLicence] управление лицензией
     [FreeSeats] освобождение мест лицензии
     [OperateExchange] управление обменом
+    [ServeGuests] обслуживание гостей
+    [SetUpRestaurant] настройка ресторана
     [OperateNode] обслуживание сервера
    *[other] { $right }
 }

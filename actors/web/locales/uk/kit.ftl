@@ -65,6 +65,8 @@ right-name = { $id ->
     [ManageLicence] керування ліцензією
     [FreeSeats] звільнення місць ліцензії
     [OperateExchange] керування обміном
+    [ServeGuests] обслуговування гостей
+    [SetUpRestaurant] налаштування ресторану
     [OperateNode] обслуговування сервера
    *[other] { $right }
 }

@@ -2,7 +2,7 @@
 
 use askama::Template;
 
-use super::{ACTION, Field, Filled, Kind, drawn, stale, text};
+use super::{ACTION, Field, Filled, Kind, drawn, fill, stale, text};
 use crate::sheet::Told;
 use crate::texts::Words;
 
@@ -40,6 +40,8 @@ pub struct Form {
     buttons: Vec<Button>,
     /// Values that the form overwrites without showing them; `None` if it is not guarded.
     watched: Option<Vec<Field>>,
+    /// Initial values that replace the fields' own.
+    values: Option<Filled>,
 }
 
 #[derive(Template)]
@@ -55,7 +57,17 @@ impl Form {
     /// A form that changes something.
     pub fn post(title: impl Into<String>, action: impl Into<String>, buttons: Vec<Button>) -> Form {
         let (title, action, note) = (title.into(), action.into(), String::new());
-        Form { title, note, method: "post", action, hidden: Vec::new(), fields: Vec::new(), buttons, watched: None }
+        Form {
+            title,
+            note,
+            method: "post",
+            action,
+            hidden: Vec::new(),
+            fields: Vec::new(),
+            buttons,
+            watched: None,
+            values: None,
+        }
     }
 
     /// A filter or search form.
@@ -86,6 +98,12 @@ impl Form {
         self
     }
 
+    /// Guard the form, and fill the fields that it has by now from JSON, as [`fill`] does.
+    #[must_use]
+    pub fn editing(self, values: &serde_json::Value) -> Form {
+        Form { values: Some(fill(&self.fields, values)), ..self.guarded() }
+    }
+
     /// Guard the form, and also a value that it overwrites without showing it. `key` is the same in all languages.
     #[must_use]
     pub fn watching(mut self, key: impl Into<String>, label: impl Into<String>, value: impl Into<String>) -> Form {
@@ -102,7 +120,8 @@ impl Form {
 
     fn guarded_values(&self) -> Option<(Vec<Field>, Filled)> {
         let fields: Vec<Field> = self.fields.iter().chain(self.watched.as_ref()?).cloned().collect();
-        let values = fields.iter().map(|field| (field.name.clone(), field.value.clone())).collect();
+        let own = || fields.iter().map(|field| (field.name.clone(), field.value.clone())).collect();
+        let values = self.values.clone().unwrap_or_else(own);
         Some((fields, values))
     }
 

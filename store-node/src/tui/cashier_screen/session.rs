@@ -1,5 +1,7 @@
 //! One run of the screen, from opening the terminal to restoring it.
 
+mod serving;
+
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::io;
@@ -27,6 +29,7 @@ use crate::tui::screen::{Action, Failure, Input, Screen, Stage};
 use crate::tui::shop::Shop;
 use crate::tui::texts::Texts;
 use crate::tui::wedge::{Wedge, character};
+use serving::Serving;
 
 /// Most keys and scans queued while a command is in flight: half a minute of the fastest scanning.
 const INPUTS_MAX: usize = 256;
@@ -72,6 +75,7 @@ pub(super) struct Session {
     state: Rc<RefCell<ScreenState>>,
     texts: Texts,
     screen: Screen,
+    serving: Option<Serving>,
     wedge: Wedge,
     inputs: VecDeque<Input>,
     on_its_way: Option<OnItsWay>,
@@ -103,6 +107,7 @@ impl Session {
             texts: Texts::new(wires.options.language),
             wedge: Wedge::new(wires.options.scanner.clone(), Instant::now()),
             finding: Finding::new(wires.options.finder.clone()),
+            serving: Serving::new(&wires.options),
             wires,
             display,
             keys,
@@ -136,6 +141,7 @@ impl Session {
         loop {
             while self.on_its_way.is_none()
                 && self.looking.is_none()
+                && !self.serving.as_ref().is_some_and(Serving::is_busy)
                 && let Some(input) = self.inputs.pop_front()
             {
                 if self.take(input)? {
@@ -146,6 +152,7 @@ impl Session {
             let draw_at = self.draw_at();
             let answer = OptionFuture::from(self.on_its_way.as_mut().map(|sent| &mut sent.answer));
             let known = OptionFuture::from(self.looking.as_mut());
+            let served = OptionFuture::from(self.serving.as_mut().map(Serving::next));
             tokio::select! {
                 biased;
                 Some(answer) = answer => self.answered(answer)?,
@@ -153,6 +160,7 @@ impl Session {
                     self.looking = None;
                     self.inputs.push_front(Input::Known(items));
                 }
+                Some(done) = served => self.served(done)?,
                 heard = self.keys.next() => match heard {
                     Some(heard) => self.hear(heard?)?,
                     None => return Ok(()),
@@ -279,6 +287,7 @@ impl Session {
         let view = self.view();
         let scanned = matches!(input, Input::Scan(_));
         self.stale = true;
+        let Some(input) = self.serve(&view, input)? else { return Ok(false) };
         let action = self.screen.reduce(&view, input);
         self.act(&view, action, scanned)
     }
@@ -322,7 +331,7 @@ impl Session {
             self.scan_shown_next.get_or_insert(since);
         }
         self.stale = true;
-        let action = self.screen.answered(&view, &command, answer);
+        let action = self.answered_to_waiter(&view, &command, answer);
         self.act(&view, action, false).map(drop)
     }
 
@@ -343,7 +352,9 @@ impl Session {
         self.screen.follow(&view);
         let busy = self.on_its_way.as_ref().map(|sent| sent.since.elapsed());
         let now = Local::now().fixed_offset();
-        self.display.draw(&ViewModel::of(&self.screen, &view, &self.texts, now, busy))?;
+        let mut model = ViewModel::of(&self.screen, &view, &self.texts, now, busy);
+        self.add_waiter(&view, now, &mut model);
+        self.display.draw(&model)?;
         self.drawn_at = Some(Instant::now());
         self.stale = false;
         let mut state = self.state.borrow_mut();

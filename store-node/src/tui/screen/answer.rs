@@ -212,6 +212,8 @@ impl Screen {
             | TillCommand::Lock { .. } => self.page = Page::Base,
             TillCommand::ChangeQuantity { .. }
             | TillCommand::Whole(_)
+            | TillCommand::Permit(_)
+            | TillCommand::PrintSlip(_)
             | TillCommand::Answer(_)
             | TillCommand::Approve { .. }
             | TillCommand::Decline => {}

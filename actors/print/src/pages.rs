@@ -1,0 +1,74 @@
+//! The pages of a print server: kitchen screens, tickets, printers and routes, and the alarm on every other page.
+
+mod printers;
+mod screen;
+mod tickets;
+
+use runtime::reference::SendError;
+use web::page::Ground;
+use web::refusal::Refusal;
+use web::rights::Right::{ServeGuests, SetUpRestaurant};
+use web::routes::{Guarded, get, post};
+use web::site::{Banner, MenuItem, Pages};
+use web::texts::{Texts, Words};
+
+use crate::remote;
+use crate::spooler::Status;
+use crate::tree::PrintServer;
+
+const MENU: [MenuItem; 3] = [
+    MenuItem { href: screen::PATH, label: "screens-title", right: ServeGuests },
+    MenuItem { href: tickets::PATH, label: "tickets-title", right: ServeGuests },
+    MenuItem { href: printers::PATH, label: "printers-title", right: SetUpRestaurant },
+];
+
+impl Ground for PrintServer {
+    fn texts() -> &'static Texts {
+        &crate::TEXTS
+    }
+}
+
+/// Within a store server.
+pub fn pages(server: PrintServer) -> Pages {
+    with_alarm(server, routes)
+}
+
+/// On a machine of its own, where it also has the first page and takes tickets over HTTP.
+pub fn pages_alone(server: PrintServer) -> Pages {
+    with_alarm(server, || {
+        let first = get("/", Some(ServeGuests), |route| route.to(screen::list));
+        let deliver = post(remote::PATH, Some(ServeGuests), |route| route.to(remote::take));
+        routes().into_iter().chain([first, deliver]).collect()
+    })
+}
+
+fn with_alarm(server: PrintServer, routes: fn() -> Vec<Guarded>) -> Pages {
+    let status = server.status.clone();
+    Pages::new(&MENU, routes, server).banner(move |words, _| alarm(words, &status.borrow()))
+}
+
+fn routes() -> Vec<Guarded> {
+    vec![
+        get(screen::PATH, Some(ServeGuests), |route| route.to(screen::list)),
+        get("/kitchen/screen", Some(ServeGuests), |route| route.to(screen::page)),
+        post("/kitchen/screen", Some(ServeGuests), |route| route.to(screen::watch)),
+        get("/kitchen/screen.css", Some(ServeGuests), |route| route.to(screen::style)),
+        get("/kitchen/screen.js", Some(ServeGuests), |route| route.to(screen::script)),
+        get(tickets::PATH, Some(ServeGuests), |route| route.to(tickets::page)),
+        post(tickets::PATH, Some(ServeGuests), |route| route.to(tickets::decide)),
+        get(printers::PATH, Some(SetUpRestaurant), |route| route.to(printers::page)),
+        post(printers::PATH, Some(SetUpRestaurant), |route| route.to(printers::change)),
+    ]
+}
+
+fn alarm(words: &Words, status: &Status) -> Option<Banner> {
+    let flagged = (status.flagged > 0).then(|| words.with("alarm-flagged", [("count", status.flagged.into())]));
+    let troubles = status.troubles.iter().map(|(name, trouble)| format!("{name}: {}.", words.word(trouble.name())));
+    let text = flagged.into_iter().chain(troubles).collect::<Vec<_>>().join(" ");
+    (!text.is_empty()).then_some(Banner { text, href: tickets::PATH, is_urgent: status.flagged > 0 })
+}
+
+/// The spooler's answer, for a page.
+pub(crate) fn answer<T>(asked: Result<Result<T, String>, SendError>) -> Result<T, Refusal> {
+    asked.map_err(|error| Refusal::busy(format!("The print server: {error}.")))?.map_err(Refusal::failed)
+}

@@ -1,0 +1,95 @@
+//! A print server on a machine of its own: its settings, and the one request by which a store server reaches it.
+//!
+//! The request is plain HTTP with a token. It crosses the same network as the tickets on their way to the printers,
+//! which know no encryption.
+
+use std::time::Duration;
+
+use actix_web::HttpResponse;
+use actix_web::web::Json;
+use anyhow::{Context, anyhow, ensure};
+use bytes::Bytes;
+use http_body_util::{BodyExt, Full, Limited};
+use hyper::Uri;
+use hyper::header::{AUTHORIZATION, HOST};
+use hyper_util::rt::TokioIo;
+use messages::v1::kitchen::{DELIVERED_MAX, Deliver, Delivered};
+use serde::Deserialize;
+use tokio::net::TcpStream;
+use web::page::Page;
+use web::refusal::Refusal;
+use web::rights::ServeGuests;
+
+use crate::tree::PrintServer;
+
+pub(crate) const PATH: &str = "/api/v1/print/deliver";
+/// Of a request and of its answer.
+pub const BODY_BYTES_MAX: usize = 4 << 20;
+const ANSWER_WITHIN: Duration = Duration::from_secs(3);
+const TOKEN_CHARS_MIN: usize = 16;
+
+/// The section `[print]`, on both machines.
+#[derive(Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Settings {
+    /// At the store server: where the print server listens, as `http://host:port`.
+    pub server: Option<String>,
+    pub token: String,
+    /// At the print server: the password of "admin" for its pages at the first start.
+    pub admin_password: Option<String>,
+}
+
+impl Settings {
+    /// The error is a sentence.
+    pub fn check(&self) -> Result<(), String> {
+        if self.token.len() < TOKEN_CHARS_MIN || !self.token.chars().all(|c| c.is_ascii_graphic()) {
+            return Err(format!("[print] needs a `token` of at least {TOKEN_CHARS_MIN} letters and digits"));
+        }
+        match &self.server {
+            Some(_) if self.address().is_none() => Err("[print] `server` must look like http://host:7810".to_owned()),
+            _ => Ok(()),
+        }
+    }
+
+    /// "host:port".
+    fn address(&self) -> Option<String> {
+        let uri: Uri = self.server.as_ref()?.parse().ok()?;
+        let is_plain = uri.scheme_str() == Some("http") && uri.path() == "/";
+        Some(format!("{}:{}", uri.host()?, uri.port_u16()?)).filter(|_| is_plain)
+    }
+
+    /// Ask the print server at `server`. The error is a sentence; the request may have been carried out all the same.
+    pub async fn deliver(&self, deliver: Deliver) -> Result<Delivered, String> {
+        let answer = tokio::time::timeout(ANSWER_WITHIN, self.post(&deliver)).await;
+        answer.unwrap_or(Err(anyhow!("no answer"))).map_err(|error| format!("the print server: {error:#}"))
+    }
+
+    async fn post(&self, deliver: &Deliver) -> anyhow::Result<Delivered> {
+        let address = self.address().context("no address")?;
+        let request = hyper::Request::post(PATH).header(HOST, &address);
+        let request = request.header(AUTHORIZATION, format!("Bearer {}", self.token));
+        let request = request.body(Full::new(Bytes::from(serde_json::to_vec(deliver)?)))?;
+        let socket = TcpStream::connect(&address).await.context("cannot connect")?;
+        socket.set_nodelay(true)?;
+        let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(socket)).await?;
+        let talk = async move {
+            let answer = sender.send_request(request).await?;
+            ensure!(answer.status().is_success(), "HTTP {}", answer.status());
+            let body = Limited::new(answer.into_body(), BODY_BYTES_MAX).collect().await;
+            Ok(serde_json::from_slice(&body.map_err(|error| anyhow!(error))?.to_bytes())?)
+        };
+        // The connection ends when the talk drops its sender.
+        tokio::join!(talk, connection).0
+    }
+}
+
+pub(crate) async fn take(
+    page: Page<ServeGuests, PrintServer>,
+    Json(deliver): Json<Deliver>,
+) -> Result<HttpResponse, Refusal> {
+    if deliver.tickets.len() > DELIVERED_MAX {
+        return Err(Refusal::too_large(format!("At most {DELIVERED_MAX} tickets are taken at once.")).as_json());
+    }
+    let delivered = crate::pages::answer(page.spooler.reference().ask(deliver).await).map_err(Refusal::as_json)?;
+    Ok(HttpResponse::Ok().json(delivered))
+}

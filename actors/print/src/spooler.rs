@@ -1,0 +1,362 @@
+//! The one writer of the print queue. It never talks to a printer, so no printer can hold it up.
+//!
+//! A restart keeps every job. It loses only the health of the outlets, which they report again within seconds.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use actix::Message;
+use link::bell::Bell;
+use messages::v1::kitchen::{
+    Board, DELIVERED_MAX, Decision, Deliver, Delivered, HandOver, Routing, SetRouting, Ticket, TicketId, TicketState,
+    Trouble,
+};
+use runtime::actor::{Actor, Handle, Scope};
+use runtime::clock::Clock;
+use runtime::spec::StartError;
+use sea_orm::DbErr;
+use serde_json::{Value, json};
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::queue::{Down, Job, Now, Outcome, Queue, Touch};
+use crate::routing;
+use crate::store::Store;
+
+/// Open jobs; more than two hours of the busiest kitchen.
+const JOBS_MAX: usize = 5_000;
+/// A backup takes over after this long, so that changing a roll or a hiccup does not send cooks running.
+const REROUTE_AFTER: Duration = Duration::from_secs(5);
+/// A screen asks once a second.
+const SCREEN_SILENT: Duration = Duration::from_secs(3);
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+/// A board travels to every till, so it names only so many flagged tickets, and so many items of each.
+const FLAGGED_MAX: usize = 30;
+const FLAGGED_ITEMS_MAX: usize = 12;
+
+/// What pages and printers read without asking.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Status {
+    pub routing: Routing,
+    pub troubles: BTreeMap<String, Trouble>,
+    pub flagged: usize,
+}
+
+#[derive(Clone)]
+pub(crate) struct Ports {
+    pub(crate) store: Store,
+    pub(crate) clock: Clock,
+    /// Rung when a printer may have work.
+    pub(crate) work: Bell,
+    pub(crate) status: watch::Sender<Arc<Status>>,
+}
+
+pub struct Spooler {
+    ports: Ports,
+    queue: Queue,
+    last_position: i64,
+    /// Printers that are down, and since when.
+    down: BTreeMap<String, (Trouble, Instant)>,
+    /// When each screen last asked.
+    heard: BTreeMap<String, Instant>,
+    started: Instant,
+    /// Numbers the attempts, for the printers' proofs.
+    proof: u16,
+}
+
+/// A printer has been checked: if it works, give it the next job.
+///
+/// Sender: the printer's actor. Answer: the job, committed as being sent, and its number for the proof. Repeat: yes,
+/// but a job that was given and not finished then counts as unconfirmed.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "Option<(Job, u16)>")]
+pub(crate) struct Take {
+    pub(crate) printer: String,
+    pub(crate) trouble: Option<Trouble>,
+}
+
+/// Sender: the printer's actor. Answer: none. Repeat: yes.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "()")]
+pub(crate) struct Finished {
+    pub(crate) printer: String,
+    pub(crate) ticket: TicketId,
+    pub(crate) outcome: Outcome,
+}
+
+/// Is there a job for this printer? Sender: its actor, which then need not connect for nothing. Repeat: yes.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "bool")]
+pub(crate) struct HasWork(pub(crate) String);
+
+/// A screen is alive, and this was done on it.
+///
+/// Sender: its page. Answer: its jobs, including new ones; an error is a sentence. Repeat: yes, except for a tick.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "Result<Vec<Job>, String>")]
+pub struct Watch {
+    pub screen: String,
+    pub touches: Vec<(TicketId, Touch)>,
+}
+
+/// Queue a ticket for one outlet, whatever the routes say. Sender: a page. Answer: an error is a sentence. Repeat: no.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "Result<(), String>")]
+pub struct TestPrint {
+    pub outlet: String,
+    pub ticket: Ticket,
+}
+
+/// Sender: a page. Answer: all flagged jobs, oldest first, and then up to this many of the newest. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "Result<Vec<(Job, TicketState)>, String>")]
+pub struct ListJobs(pub u32);
+
+/// Publish the status. Sender: its own timer. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "()")]
+struct Look;
+
+fn sentence(error: DbErr) -> String {
+    format!("the print queue cannot be stored: {error}")
+}
+
+impl Spooler {
+    pub(crate) async fn open(ports: Ports) -> Result<Spooler, StartError> {
+        let (queue, last_position) = ports.store.load().await.map_err(StartError::new)?;
+        // Unlike the numbers of the last run, for which a printer may still send a proof.
+        let proof = chrono::Utc::now().timestamp_millis() as u16;
+        let (down, heard) = (BTreeMap::new(), BTreeMap::new());
+        Ok(Spooler { ports, queue, last_position, down, heard, started: Instant::now(), proof })
+    }
+
+    fn now(&self) -> Now {
+        let down = self.queue.routing.outlets.iter().filter_map(|outlet| {
+            let (trouble, lasts) = if outlet.printer.is_some() {
+                self.down.get(&outlet.name).map(|(trouble, since)| (*trouble, since.elapsed()))?
+            } else {
+                let silent = self.heard.get(&outlet.name).unwrap_or(&self.started).elapsed();
+                (Trouble::ScreenSilent, silent.checked_sub(SCREEN_SILENT)?)
+            };
+            Some((outlet.name.clone(), Down { trouble, is_lasting: lasts >= REROUTE_AFTER }))
+        });
+        Now { ms: self.ports.clock.now_ms(), down: down.collect() }
+    }
+
+    async fn commit(&mut self, jobs: Vec<Job>) -> Result<(), String> {
+        if jobs.is_empty() {
+            return Ok(());
+        }
+        let now_ms = self.ports.clock.now_ms();
+        if let Err(error) = self.ports.store.put(&jobs, now_ms).await {
+            tracing::error!(%error, "the print queue cannot be stored");
+            // The commit may have been stored all the same.
+            (self.queue, self.last_position) = self.ports.store.load().await.expect("the print queue is readable");
+            return Err(sentence(error));
+        }
+        if jobs.iter().any(|job| job.stage == TicketState::Queued) {
+            self.ports.work.ring();
+        }
+        self.queue.apply(jobs, now_ms);
+        Ok(())
+    }
+
+    /// Open jobs from memory, which knows more than the disk after a restart; the others from the disk.
+    async fn find(&self, ids: impl Iterator<Item = TicketId>) -> Result<BTreeMap<TicketId, Job>, String> {
+        let mut wanted: BTreeSet<TicketId> = ids.collect();
+        let mut found: Vec<Job> = self.queue.jobs().filter(|job| wanted.remove(&job.ticket.id)).cloned().collect();
+        found.extend(self.ports.store.find(&Vec::from_iter(wanted)).await.map_err(sentence)?);
+        Ok(found.into_iter().map(|job| (job.ticket.id, job)).collect())
+    }
+
+    fn new_job(&mut self, ticket: Ticket) -> Job {
+        self.last_position += 1;
+        Job::new(self.last_position, ticket)
+    }
+
+    async fn queue_tickets(&mut self, tickets: Vec<Ticket>) -> Result<(), String> {
+        let (mut known, mut changed) = (self.find(tickets.iter().map(|ticket| ticket.id)).await?, Vec::new());
+        for ticket in tickets {
+            let job = match (known.get(&ticket.id), ticket.settled) {
+                (None, _) => self.new_job(ticket),
+                // The server and a till that lost its answer both made this ticket, and the till has printed it.
+                (Some(job), Some(stage)) if job.stage == TicketState::Queued && stage.is_final() => {
+                    Job { stage, ..job.clone() }
+                }
+                (Some(_), _) => continue,
+            };
+            known.insert(job.ticket.id, job.clone());
+            changed.push(job);
+        }
+        self.commit(changed).await
+    }
+
+    async fn decide(&mut self, decisions: &[(TicketId, Decision)]) -> Result<(), String> {
+        let (known, now) = (self.find(decisions.iter().map(|(id, _)| *id)).await?, self.now());
+        let decided =
+            decisions.iter().filter_map(|(id, decision)| self.queue.decided(known.get(id)?, *decision, now.ms));
+        self.commit(decided.collect()).await
+    }
+
+    fn flagged<'a>(&'a self, now: &'a Now) -> impl Iterator<Item = (&'a Job, TicketState)> {
+        self.queue.jobs().map(|job| (job, self.queue.state(job, now))).filter(|(_, state)| state.is_flagged())
+    }
+
+    fn status(&self) -> Status {
+        let now = self.now();
+        let troubles = now.down.iter().map(|(name, down)| (name.clone(), down.trouble)).collect();
+        Status { routing: self.queue.routing.clone(), troubles, flagged: self.flagged(&now).count() }
+    }
+
+    fn publish(&self) {
+        let status = self.status();
+        let before = self.ports.status.borrow().clone();
+        if status.flagged > 0 && before.flagged == 0 {
+            tracing::error!(tickets = status.flagged, "kitchen tickets are not printed");
+        }
+        if status != *before {
+            self.ports.status.send_replace(Arc::new(status));
+        }
+    }
+}
+
+impl Actor for Spooler {
+    type State = Value;
+
+    async fn started(&mut self, scope: &Scope<Spooler>) -> Result<(), StartError> {
+        self.publish();
+        self.ports.work.ring();
+        scope.every(LOOK_EVERY, || Look);
+        Ok(())
+    }
+
+    fn observe(&self) -> Value {
+        let Status { troubles, flagged, .. } = self.status();
+        json!({ "open": self.queue.jobs().len(), "flagged": flagged, "troubles": troubles })
+    }
+}
+
+impl Handle<Look> for Spooler {
+    async fn handle(&mut self, _: Look, _: &Scope<Spooler>) {
+        let now = self.now();
+        if now.down.values().any(|down| down.is_lasting) {
+            self.ports.work.ring();
+        }
+        let expired = self.queue.jobs().filter(|job| !job.is_open(now.ms)).cloned().collect();
+        self.commit(expired).await.ok();
+        self.publish();
+    }
+}
+
+impl Handle<Deliver> for Spooler {
+    async fn handle(&mut self, deliver: Deliver, _: &Scope<Spooler>) -> Result<Delivered, String> {
+        let is_taken = self.queue.jobs().len() + deliver.tickets.len() <= JOBS_MAX;
+        if is_taken {
+            self.queue_tickets(deliver.tickets).await?;
+        }
+        self.decide(&deliver.decisions).await?;
+        let (about, now) = (self.find(deliver.about.into_iter()).await?, self.now());
+        let brief = |(job, state): (&Job, TicketState)| {
+            let mut ticket = Ticket { slip: None, ..job.ticket.clone() };
+            ticket.items.truncate(FLAGGED_ITEMS_MAX);
+            ticket.items.iter_mut().for_each(|item| item.details.clear());
+            (ticket, state)
+        };
+        let Status { routing, troubles, flagged: flagged_count } = self.status();
+        let states = about.iter().map(|(id, job)| (*id, self.queue.state(job, &now))).collect();
+        let flagged = self.flagged(&now).take(FLAGGED_MAX).map(brief).collect();
+        Ok(Delivered { is_taken, board: Board { states, flagged, flagged_count, troubles }, routing })
+    }
+}
+
+impl Handle<SetRouting> for Spooler {
+    async fn handle(&mut self, SetRouting(routing): SetRouting, _: &Scope<Spooler>) -> Result<(), String> {
+        self.ports.store.put_routing(&routing).await.map_err(sentence)?;
+        self.down.retain(|name, _| routing::outlet(&routing, name) == routing::outlet(&self.queue.routing, name));
+        let displaced = self.queue.displaced_by(&routing);
+        self.queue.routing = routing;
+        self.publish();
+        self.ports.work.ring();
+        self.commit(displaced).await
+    }
+}
+
+impl Handle<HasWork> for Spooler {
+    async fn handle(&mut self, HasWork(printer): HasWork, _: &Scope<Spooler>) -> bool {
+        self.queue.next(&printer, &self.now()).next().is_some() || !self.queue.abandoned(&printer).is_empty()
+    }
+}
+
+impl Handle<Take> for Spooler {
+    async fn handle(&mut self, Take { printer, trouble }: Take, _: &Scope<Spooler>) -> Option<(Job, u16)> {
+        self.commit(self.queue.abandoned(&printer)).await.ok()?;
+        if let Some(trouble) = trouble {
+            self.down.entry(printer).or_insert((trouble, Instant::now())).0 = trouble;
+            return None;
+        }
+        self.down.remove(&printer);
+        let job = self.queue.next(&printer, &self.now()).next()?;
+        self.commit(vec![job.clone()]).await.ok()?;
+        self.proof = self.proof.wrapping_add(1);
+        Some((job, self.proof))
+    }
+}
+
+impl Handle<Finished> for Spooler {
+    async fn handle(&mut self, Finished { printer, ticket, outcome }: Finished, _: &Scope<Spooler>) {
+        self.commit(Vec::from_iter(self.queue.finished(ticket, &printer, outcome))).await.ok();
+    }
+}
+
+impl Handle<Watch> for Spooler {
+    async fn handle(&mut self, Watch { screen, touches }: Watch, _: &Scope<Spooler>) -> Result<Vec<Job>, String> {
+        if routing::outlet(&self.queue.routing, &screen).is_none_or(|outlet| outlet.printer.is_some()) {
+            return Err(format!("there is no screen {screen}"));
+        }
+        self.heard.insert(screen.clone(), Instant::now());
+        let now = self.now();
+        let touched = touches.iter().filter_map(|(id, touch)| self.queue.touched(&screen, *id, *touch, now.ms));
+        self.commit(touched.chain(self.queue.next(&screen, &now)).collect()).await?;
+        Ok(self.queue.on_screen(&screen).filter(|job| job.is_open(now.ms)).cloned().collect())
+    }
+}
+
+impl Handle<TestPrint> for Spooler {
+    async fn handle(&mut self, TestPrint { outlet, ticket }: TestPrint, _: &Scope<Spooler>) -> Result<(), String> {
+        if self.queue.jobs().len() >= JOBS_MAX {
+            return Err("the print queue is full".to_owned());
+        }
+        let job = Job { only: Some(outlet), ..self.new_job(ticket) };
+        self.commit(vec![job]).await
+    }
+}
+
+impl Handle<ListJobs> for Spooler {
+    async fn handle(
+        &mut self,
+        ListJobs(count): ListJobs,
+        _: &Scope<Spooler>,
+    ) -> Result<Vec<(Job, TicketState)>, String> {
+        let now = self.now();
+        let newest = self.ports.store.newest(count).await.map_err(sentence)?;
+        let newest = newest.iter().map(|job| self.queue.job(job.ticket.id).unwrap_or(job));
+        let others = newest.map(|job| (job, self.queue.state(job, &now))).filter(|(_, state)| !state.is_flagged());
+        Ok(self.flagged(&now).chain(others).map(|(job, state)| (job.clone(), state)).collect())
+    }
+}
+
+impl Handle<HandOver> for Spooler {
+    async fn handle(&mut self, HandOver { taken }: HandOver, _: &Scope<Spooler>) -> Result<Vec<Ticket>, String> {
+        if !taken.is_empty() {
+            self.ports.store.forget(&taken).await.map_err(sentence)?;
+            self.queue.forget(&taken);
+        }
+        let stored = self.ports.store.oldest(DELIVERED_MAX as u32).await.map_err(sentence)?;
+        let jobs = stored.iter().map(|job| self.queue.job(job.ticket.id).unwrap_or(job));
+        let now_ms = self.ports.clock.now_ms();
+        let (tickets, held): (Vec<_>, Vec<_>) = jobs.filter_map(|job| job.offered(now_ms)).unzip();
+        self.commit(held.into_iter().flatten().collect()).await?;
+        Ok(tickets)
+    }
+}

@@ -1,0 +1,204 @@
+//! What a check costs, whole or in equal parts, and its pre-bill. Pure.
+
+use domain::allocation::spread;
+use domain::ids::ItemCode;
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::rounding;
+use domain::vat::VatRate;
+use messages::v1::till::Slip;
+use rust_decimal::Decimal;
+use web::texts::Words;
+
+use crate::order::{Check, CheckId, Head, Line, Sums, grouped};
+
+/// The item code of the service charge on receipts.
+pub const SERVICE_CODE: &str = "SERVICE-CHARGE";
+const CODE_PREFIX: &str = "CHECK-";
+
+/// A line of a pre-bill and of its receipt.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BillRow {
+    pub code: ItemCode,
+    pub name: String,
+    pub section: Option<String>,
+    pub is_discountable: bool,
+    /// In whole portions.
+    pub quantity: Quantity,
+    pub price: Money,
+    pub discount: Money,
+    /// After the discount.
+    pub amount: Money,
+    pub vat_rate: VatRate,
+    pub vat: Money,
+}
+
+/// `hundredths` of a per cent of `sum`.
+pub(crate) fn share_of(sum: Money, hundredths: u32) -> Money {
+    rounding::to_money(sum.to_decimal() * Decimal::from(hundredths) / Decimal::from(10_000))
+}
+
+/// Lines that are one row of the bill.
+fn is_same_row(a: &Line, b: &Line) -> bool {
+    let key =
+        |line: &'_ Line| (line.portion.price, line.portion.vat, line.portion.is_half, line.terms.discount_hundredths);
+    key(a) == key(b) && a.portion.code == b.portion.code && a.portion.modifiers == b.portion.modifiers
+}
+
+/// For each group of lines that are the `same`: a sum that is computed from the total of their `weight`, and spread.
+fn share_out(
+    lines: &mut [Line],
+    same: impl Fn(&Line, &Line) -> bool,
+    weight: impl Fn(&Line) -> Money,
+    sum: impl Fn(&Line, Money) -> Money,
+    field: impl Fn(&mut Sums) -> &mut Money,
+) {
+    for group in grouped(lines.iter_mut(), |a, b| same(a, b)) {
+        let weights: Vec<Money> = group.iter().map(|line| weight(line)).collect();
+        let shares = spread(sum(group[0], weights.iter().copied().sum()), &weights);
+        group.into_iter().zip(shares).for_each(|(line, share)| *field(&mut line.sums) = share);
+    }
+}
+
+/// Computes the sums of a check's lines anew: when what it holds has changed, but not when lines were only moved.
+pub(crate) fn reprice(lines: &mut [Line]) {
+    let discount = |line: &Line| line.terms.discount_hundredths;
+    let left = |line: &Line, regular| share_of(regular, 10_000 - discount(line));
+    share_out(lines, |a, b| discount(a) == discount(b), Line::regular, left, |sums| &mut sums.amount);
+
+    let amount = |line: &Line| line.sums.amount;
+    share_out(lines, is_same_row, amount, |line, sum| line.portion.vat.contained_in(sum), |sums| &mut sums.vat);
+
+    let same_service = |a: &Line, b: &Line| a.terms.service == b.terms.service;
+    let service = |line: &Line, sum| line.terms.service.map_or(Money::ZERO, |it| share_of(sum, it.hundredths));
+    share_out(lines, same_service, amount, service, |sums| &mut sums.service);
+    let vat = |line: &Line, sum| line.terms.service.map_or(Money::ZERO, |it| it.vat.contained_in(sum));
+    share_out(lines, same_service, |line| line.sums.service, vat, |sums| &mut sums.service_vat);
+}
+
+impl Sums {
+    /// Takes the share of `taken` portions away, beside `left` that stay.
+    pub(crate) fn split_off(&mut self, taken: u32, left: u32) -> Sums {
+        let weights = [taken, left].map(|count| Money::from_minor(count.into()));
+        let take = |sum: &mut Money| {
+            let share = spread(*sum, &weights)[0];
+            *sum -= share;
+            share
+        };
+        Sums {
+            amount: take(&mut self.amount),
+            vat: take(&mut self.vat),
+            service: take(&mut self.service),
+            service_vat: take(&mut self.service_vat),
+        }
+    }
+}
+
+/// The rows of the whole check, the service charge last.
+pub fn rows(check: &Check, words: &Words) -> Vec<BillRow> {
+    let wanted = || check.lines.iter().filter(|line| line.count > 0);
+    let sum = |lines: &[&Line], of: fn(&Line) -> Money| lines.iter().map(|line| of(line)).sum::<Money>();
+    let dishes = grouped(wanted(), |a, b| is_same_row(a, b)).into_iter().map(|lines| {
+        let (portion, amount) = (&lines[0].portion, sum(&lines, |line| line.sums.amount));
+        let (count, in_one) =
+            (lines.iter().map(|line| i64::from(line.count)).sum::<i64>(), 1 + i64::from(portion.is_half));
+        BillRow {
+            code: portion.code.clone(),
+            name: portion.full_name(),
+            section: portion.section.clone(),
+            is_discountable: portion.is_discountable,
+            quantity: Quantity::from_thousandths(count * 1_000 / in_one),
+            price: Money::from_minor(portion.price.minor() * in_one),
+            discount: sum(&lines, Line::regular) - amount,
+            amount,
+            vat_rate: portion.vat,
+            vat: sum(&lines, |line| line.sums.vat),
+        }
+    });
+    let charges = grouped(wanted(), |a, b| a.terms.service == b.terms.service).into_iter().filter_map(|lines| {
+        let (service, amount) = (lines[0].terms.service?, sum(&lines, |line| line.sums.service));
+        amount.is_positive().then(|| BillRow {
+            code: ItemCode(SERVICE_CODE.to_owned()),
+            name: words.with("bill-service", [("percent", percent(service.hundredths).into())]),
+            section: None,
+            is_discountable: false,
+            quantity: Quantity::ONE,
+            price: amount,
+            discount: Money::ZERO,
+            amount,
+            vat_rate: service.vat,
+            vat: sum(&lines, |line| line.sums.service_vat),
+        })
+    });
+    dishes.chain(charges).collect()
+}
+
+/// "12.5" for 1250.
+pub fn percent(hundredths: u32) -> String {
+    Decimal::new(hundredths.into(), 2).normalize().to_string()
+}
+
+/// The rows of each of the check's equal parts. Each row's odd pennies go to the parts that have had the fewest, so the
+/// totals differ by one penny at most.
+pub fn parts(check: &Check, words: &Words) -> Vec<Vec<BillRow>> {
+    let count = check.parts.len().max(1);
+    let equal = vec![Money::from_minor(1); count];
+    let (mut parts, mut odd_pennies) = (vec![Vec::new(); count], 0);
+    for row in rows(check, words) {
+        let mut amounts = spread(row.amount, &equal);
+        amounts.rotate_right(odd_pennies % count);
+        odd_pennies += row.amount.minor().unsigned_abs() as usize % count;
+        let (vats, discounts) = (spread(row.vat, &amounts), spread(row.discount, &equal));
+        let thousandths = spread(Money::from_minor(row.quantity.thousandths()), &equal);
+        for (index, part) in parts.iter_mut().enumerate() {
+            let quantity = Quantity::from_thousandths(thousandths[index].minor());
+            part.push(BillRow {
+                quantity,
+                discount: discounts[index],
+                amount: amounts[index],
+                vat: vats[index],
+                ..row.clone()
+            });
+        }
+    }
+    parts
+}
+
+pub fn total(rows: &[BillRow]) -> Money {
+    rows.iter().map(|row| row.amount).sum()
+}
+
+/// What a till scans to take the payment of a check, or of its next equal part.
+pub fn code(check: CheckId) -> String {
+    format!("{CODE_PREFIX}{}", check.0.simple())
+}
+
+pub fn read_code(code: &str) -> Option<CheckId> {
+    code.strip_prefix(CODE_PREFIX)?.parse().ok().map(CheckId)
+}
+
+pub fn pre_bill(head: &Head, check: &Check, words: &Words) -> Slip {
+    // Printers have no narrow spaces.
+    let money = |amount: Money| words.money(amount).replace('\u{202f}', " ").replace('\u{2212}', "-");
+    let text = |text: String| (text, String::new());
+    let (all, parts) = (rows(check, words), parts(check, words));
+    let (charges, dishes): (Vec<_>, Vec<_>) = all.iter().partition(|row| row.code.0 == SERVICE_CODE);
+    let discount: Money = dishes.iter().map(|row| row.discount).sum();
+    let mut slip = vec![text(words.say("bill-title")), (place(head, words), head.waiter.clone()), text(String::new())];
+    slip.extend(
+        dishes.iter().map(|row| (format!("{} x {}", row.quantity, row.name), money(row.amount + row.discount))),
+    );
+    slip.extend(discount.is_positive().then(|| (words.say("bill-discount"), money(-discount))));
+    slip.extend(charges.iter().map(|row| (row.name.clone(), money(row.amount))));
+    slip.extend([text(String::new()), (words.say("bill-total"), money(total(&all)))]);
+    for (number, part) in (1_u32..).zip(&parts).filter(|_| parts.len() > 1) {
+        slip.push((words.with("bill-part", [("number", number.into())]), money(total(part))));
+    }
+    slip.extend((!charges.is_empty()).then(|| text(words.say("bill-service-voluntary"))));
+    Slip { rows: slip, code: code(check.id) }
+}
+
+/// "Table 5" or "Takeaway 112".
+pub fn place(head: &Head, words: &Words) -> String {
+    words.with(&format!("place-{}", head.kind.name()), [("place", head.place().into())])
+}

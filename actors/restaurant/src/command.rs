@@ -1,0 +1,220 @@
+//! What waiters and tills ask of a restaurant.
+
+use actix::Message;
+use chrono::NaiveDate;
+use domain::ids::{ItemCode, ReceiptId};
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::rights::{Asked, Right};
+use messages::v1::kitchen::{Decision, OrderKind, TicketId};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use web::texts::Language;
+
+use crate::floor::Floor;
+use crate::menu::Choice;
+use crate::order::{CheckId, Head, LineId, OrderId, Pick};
+use crate::refusal::Refusal;
+
+/// Sender: a waiter's screen, to its desk; a page, to the server. Answer: the order that an `Open` led to. Repeat: yes
+/// at the server, which carries an id out once; no at a desk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Message)]
+#[rtype(result = "Outcome")]
+pub struct Request {
+    pub id: Uuid,
+    pub waiter: String,
+    pub command: Command,
+}
+
+pub type Outcome = Result<Option<OrderId>, Refusal>;
+
+impl Request {
+    pub fn new(waiter: &str, command: Command) -> Request {
+        Request { id: Uuid::now_v7(), waiter: waiter.to_owned(), command }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Command {
+    /// At a table that has an order already, that one is answered.
+    Open {
+        kind: OrderKind,
+        table: Option<String>,
+        guests: u8,
+    },
+    /// Remove an order without lines.
+    Close {
+        order: OrderId,
+    },
+    Guests {
+        order: OrderId,
+        guests: u8,
+    },
+    /// For an order without a table.
+    Takeaway {
+        order: OrderId,
+        is_takeaway: bool,
+    },
+    /// Become its waiter.
+    Adopt {
+        order: OrderId,
+    },
+    /// If `check` is locked or not given, the line goes to the first open one, or to a new one. `course` overrides the
+    /// dish's own.
+    Add {
+        order: OrderId,
+        check: Option<CheckId>,
+        choice: Choice,
+        count: u32,
+        seat: u8,
+        course: Option<u8>,
+    },
+    /// More of the same, at the same price.
+    Repeat {
+        line: LineId,
+        count: u32,
+    },
+    /// What the kitchen has needs a reason, and is cancelled there at once. `is_wasted`: it had been cooked.
+    Void {
+        picks: Vec<Pick>,
+        reason: String,
+        is_wasted: bool,
+    },
+    /// Tell the kitchen what it does not know yet, except for held courses.
+    Send {
+        order: OrderId,
+    },
+    /// The same, with the next held course.
+    Fire {
+        order: OrderId,
+    },
+    Move {
+        picks: Vec<Pick>,
+        to: Target,
+    },
+    /// A check for each seat.
+    SplitBySeat {
+        check: CheckId,
+    },
+    /// Move the guests. At a table that has an order, the two are merged.
+    Transfer {
+        order: OrderId,
+        table: String,
+    },
+    /// `from` ends; its guests and lines go to `into`.
+    Merge {
+        from: Vec<OrderId>,
+        into: OrderId,
+    },
+    /// In hundredths of a per cent; zero takes it off.
+    Discount {
+        check: CheckId,
+        hundredths: u32,
+        reason: String,
+    },
+    /// Taking the service charge off needs a reason, and is possible after the pre-bill too.
+    Service {
+        check: CheckId,
+        is_charged: bool,
+        reason: String,
+    },
+    /// Lock the check, to be paid in so many equal parts. With `print`, the pre-bill goes to the print server in that
+    /// language; a till prints it itself.
+    PreBill {
+        check: CheckId,
+        parts: u8,
+        print: Option<Language>,
+    },
+    Reopen {
+        check: CheckId,
+    },
+    /// End the claims of other tills, and make this till the order's home.
+    TakeOver {
+        order: OrderId,
+    },
+    Claim {
+        check: CheckId,
+        part: usize,
+        receipt: ReceiptId,
+    },
+    /// Money is about to be taken.
+    Pin {
+        receipt: ReceiptId,
+    },
+    Release {
+        receipt: ReceiptId,
+    },
+    /// The receipt is closed. Never refused.
+    Settle(Box<Payment>),
+    /// For the order's waiter, or else for whoever enters it. Never revenue.
+    Tip {
+        order: Option<OrderId>,
+        amount: Money,
+        is_by_card: bool,
+    },
+    /// So many portions are left; `None` takes the item off the stop list.
+    Stop {
+        item: ItemCode,
+        left: Option<u32>,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Target {
+    /// In the lines' own order.
+    NewCheck,
+    Check(CheckId),
+    /// Its first open check.
+    Order(OrderId),
+}
+
+/// What a receipt is to pay for. The till keeps it until the receipt ends, whatever becomes of the check.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hold {
+    pub receipt: ReceiptId,
+    pub head: Head,
+    pub check: CheckId,
+    pub part: usize,
+    pub parts: usize,
+    pub lines: Vec<Pick>,
+    pub is_pinned: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Payment {
+    pub hold: Hold,
+    pub business_day: NaiveDate,
+    /// The lines of the receipt, so that reports agree with it to the penny.
+    pub sold: Vec<Sold>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sold {
+    pub code: ItemCode,
+    pub name: String,
+    pub quantity: Quantity,
+    pub amount: Money,
+}
+
+/// Sender: a waiter's screen, to its desk. Answer: none; the board shows what followed. Repeat: no.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "()")]
+pub struct DecideTicket(pub TicketId, pub Decision);
+
+impl Command {
+    /// The right that the till must grant first. A phone offers no such command.
+    pub fn needs(&self, floor: &Floor) -> Option<Asked> {
+        match self {
+            Command::Void { picks, .. } => {
+                let lines = picks.iter().filter_map(|(id, count)| Some((floor.line(*id)?.2, i64::from(*count))));
+                let sent: Vec<_> = lines.filter(|(line, _)| line.sent > 0).collect();
+                let sum = sent.iter().map(|(line, count)| Money::from_minor(line.portion.price.minor() * count)).sum();
+                (!sent.is_empty()).then_some(Asked::Voids { sum })
+            }
+            Command::Discount { hundredths: hundredths @ 1.., .. } => Some(Asked::Discount { hundredths: *hundredths }),
+            Command::Reopen { .. } => Some(Asked::Right(Right::CancelReceipt)),
+            Command::TakeOver { .. } => Some(Asked::Right(Right::Approve)),
+            _ => None,
+        }
+    }
+}

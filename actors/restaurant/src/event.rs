@@ -1,0 +1,170 @@
+//! What happens in a restaurant. Events wait in a till's database while its server is away: fields may only be added,
+//! with defaults.
+
+use chrono::{DateTime, FixedOffset};
+use domain::ids::{ItemCode, ReceiptId, TillId};
+use domain::money::Money;
+use messages::v1::kitchen::{OrderKind, Ticket, TicketId};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::command::Payment;
+use crate::order::{CheckId, Claim, Head, Line, LineId, OrderId, Pick, Terms};
+use crate::setup::Service;
+
+/// The events of one command.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Fact {
+    /// That of the request.
+    pub id: Uuid,
+    pub at: DateTime<FixedOffset>,
+    pub waiter: String,
+    pub events: Vec<Event>,
+}
+
+/// Where lines go. If that check is locked or gone when the event arrives, they go to another one, never nowhere.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Destination {
+    pub head: Head,
+    pub check: CheckId,
+    /// Of the check, if it has to be made.
+    pub terms: Terms,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Event {
+    Opened(Destination),
+    /// Takes effect only while the order has no lines.
+    Closed(OrderId),
+    Seated {
+        order: OrderId,
+        kind: OrderKind,
+        table: Option<String>,
+    },
+    Guests {
+        order: OrderId,
+        guests: u8,
+    },
+    Adopted {
+        order: OrderId,
+        waiter: String,
+    },
+    TakenOver {
+        order: OrderId,
+        till: TillId,
+    },
+    Added {
+        to: Destination,
+        line: Box<Line>,
+    },
+    Voided(Pick, About),
+    /// `split` names the moved portions if others stay behind. Their seat number grows by `seats`.
+    Moved {
+        pick: Pick,
+        split: LineId,
+        to: Destination,
+        seats: u8,
+    },
+    Fired {
+        order: OrderId,
+        course: u8,
+    },
+    /// The kitchen was told to make so many more, or fewer.
+    Told {
+        line: LineId,
+        by: i32,
+        tickets: Vec<TicketId>,
+        about: About,
+    },
+    Ticketed(Box<Ticket>),
+    Discounted {
+        check: CheckId,
+        hundredths: u32,
+    },
+    Charged {
+        check: CheckId,
+        service: Option<Service>,
+    },
+    /// The check becomes what the till saw: `lines` come back to it, and others go to another one.
+    Locked {
+        check: Destination,
+        lines: Vec<Pick>,
+        parts: usize,
+        is_prebilled: bool,
+    },
+    Unlocked(CheckId),
+    /// Or pinned. `index` is that of the part.
+    Claimed {
+        check: CheckId,
+        index: usize,
+        claim: Claim,
+    },
+    Released(ReceiptId),
+    Paid(Box<Payment>),
+    Tipped {
+        waiter: String,
+        place: String,
+        amount: Money,
+        is_by_card: bool,
+    },
+    Stopped {
+        item: ItemCode,
+        left: Option<u32>,
+    },
+    Noted(Incident),
+}
+
+/// Names a line in an incident, should it be gone when its event arrives.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct About {
+    pub place: String,
+    pub name: String,
+}
+
+impl About {
+    pub(crate) fn of(head: &Head, line: &Line) -> About {
+        About { place: head.place(), name: line.portion.full_name() }
+    }
+
+    pub(crate) fn incident(&self, kind: IncidentKind, count: u32) -> Incident {
+        Incident { name: self.name.clone(), count, ..Incident::new(kind, self.place.clone()) }
+    }
+}
+
+/// Something for the manager to look at. Who and when is in its [`Fact`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Incident {
+    pub kind: IncidentKind,
+    pub place: String,
+    /// Of the dish, if it is about one.
+    pub name: String,
+    pub count: u32,
+    pub amount: Money,
+    pub reason: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum IncidentKind {
+    Void,
+    /// Voided after it was cooked.
+    Waste,
+    Discount,
+    ServiceRefused,
+    Reopened,
+    TakenOver,
+    /// A till without its server sold more than was left.
+    Oversold,
+    /// A receipt paid for something that was already paid or voided.
+    Overpaid,
+    /// A till without its server sent the kitchen something that had been voided or paid meanwhile.
+    Unbilled,
+    /// A till without its server voided something that was gone, or being paid, by then.
+    VoidMissed,
+}
+
+impl Incident {
+    pub(crate) fn new(kind: IncidentKind, place: String) -> Incident {
+        Incident { kind, place, name: String::new(), count: 0, amount: Money::ZERO, reason: String::new() }
+    }
+}

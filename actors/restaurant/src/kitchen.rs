@@ -1,0 +1,82 @@
+//! Tickets on their way to a print server, and what it last said. Pure.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use messages::v1::kitchen::{Board, DELIVERED_MAX, Decision, Deliver, Delivered, Ticket, TicketId, TicketState};
+use serde::{Deserialize, Serialize};
+
+use crate::floor::Floor;
+use crate::wire::fitting;
+
+/// Beyond this many undelivered tickets nothing more is ordered.
+const WAITING_MAX: usize = 5_000;
+const DECISIONS_MAX: usize = 100;
+/// Flagged tickets that are named while the print server is away.
+const NAMED_MAX: usize = 30;
+
+/// What waiters are shown of the kitchen.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Kitchen {
+    /// Its states are those of the open orders' tickets.
+    pub board: Board,
+    /// The print server does not answer.
+    pub is_silent: bool,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Outgoing {
+    /// Committed with their commands, oldest first.
+    pub(crate) tickets: VecDeque<Ticket>,
+    /// Still on disk; they are deleted with the next commit, because delivering them again does no harm.
+    pub(crate) delivered: Vec<TicketId>,
+    decisions: Vec<(TicketId, Decision)>,
+    pub(crate) kitchen: Kitchen,
+}
+
+impl Outgoing {
+    pub(crate) fn of(tickets: Vec<Ticket>) -> Outgoing {
+        Outgoing { tickets: tickets.into(), ..Outgoing::default() }
+    }
+
+    pub(crate) fn is_full(&self) -> bool {
+        self.tickets.len() >= WAITING_MAX
+    }
+
+    pub(crate) fn decide(&mut self, decisions: impl IntoIterator<Item = (TicketId, Decision)>) {
+        self.decisions.extend(decisions);
+        self.decisions.truncate(DECISIONS_MAX);
+    }
+
+    /// Decisions are offered once: one that is carried out much later would surprise the kitchen.
+    pub(crate) fn next(&mut self, floor: &Floor) -> Deliver {
+        let states = &mut self.kitchen.board.states;
+        let open: BTreeSet<TicketId> =
+            floor.orders.values().flat_map(|order| order.lines()).flat_map(|line| &line.tickets).copied().collect();
+        states.retain(|id, _| open.contains(id));
+        Deliver {
+            tickets: fitting(self.tickets.iter().take(DELIVERED_MAX).cloned()),
+            decisions: std::mem::take(&mut self.decisions),
+            about: open.into_iter().filter(|id| !states.get(id).is_some_and(|state| state.is_final())).collect(),
+        }
+    }
+
+    /// `offered` are the tickets of the request; `answer` is `None` if there was none.
+    pub(crate) fn heard(&mut self, offered: &[TicketId], answer: Option<&Delivered>) {
+        let mut states = std::mem::take(&mut self.kitchen.board.states);
+        states.retain(|_, state| state.is_final());
+        let mut board = answer.map(|answer| answer.board.clone()).unwrap_or_default();
+        board.states.append(&mut states);
+        if answer.is_some_and(|answer| answer.is_taken) {
+            self.tickets.retain(|ticket| !offered.contains(&ticket.id));
+            self.delivered.extend(offered);
+        } else {
+            let unprinted = || self.tickets.iter().filter(|ticket| ticket.settled.is_none());
+            board.states.extend(unprinted().map(|ticket| (ticket.id, TicketState::Failed)));
+            board
+                .flagged
+                .extend(fitting(unprinted().take(NAMED_MAX).map(|ticket| (ticket.clone(), TicketState::Failed))));
+            board.flagged_count += unprinted().count();
+        }
+        self.kitchen = Kitchen { board, is_silent: answer.is_none() };
+    }
+}

@@ -1,0 +1,50 @@
+//! The restaurant server, and the desk that stands in for it at each till.
+//!
+//! A [`Command`](command::Command) is decided against the [`Floor`](floor::Floor) and yields events. While a till has
+//! its [`server`], the server decides. Without it the till's [`desk`] decides on its own copy and sends the events
+//! later, as facts that the server cannot refuse. Lines are only added, reduced and moved, so facts from any number of
+//! devices fit together in any order; what does not fit is reported as an incident.
+//!
+//! Invariants:
+//! - I-R1 No accepted line is lost or doubled, and each accepted command has one sequence number.
+//! - I-R2 The tickets of a line add up to what the kitchen was told, and it is told the difference from what is wanted.
+//! - I-R4 The parts of a split add up to the check, in money and in VAT.
+//! - I-R5 Unless a supervisor takes an order over, at most one till pays a check, even if tills are cut off.
+//! - I-R6 The stop list is exact while tills are connected. One that is cut off sells from its share.
+//! - I-R7 A command is one transaction.
+//!
+//! Must never: take money, talk to a printer, or wait for one.
+
+pub mod bill;
+pub mod command;
+mod decide;
+pub mod desk;
+pub mod event;
+pub mod floor;
+pub mod kitchen;
+pub mod menu;
+pub mod menu_keeper;
+pub mod order;
+pub mod pages;
+pub mod refusal;
+pub mod reports;
+pub mod server;
+pub mod setup;
+mod store;
+pub mod tree;
+pub mod view;
+mod wire;
+
+use std::sync::LazyLock;
+
+use web::texts::{Language, Texts, Words};
+
+/// The database, in the folder of the store server and of each till.
+pub const FILE: &str = "restaurant.sqlite";
+
+static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl");
+
+/// The texts of refusals and pre-bills.
+pub fn words(language: Language) -> Words {
+    Words::new(&TEXTS, language)
+}

@@ -1,0 +1,159 @@
+//! Keeps the set-up, follows the store's catalogue, and publishes the menu that the two make.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use actix::Message;
+use domain::item::Item;
+use link::bell::{Bell, LOOK_EVERY};
+use link::datasets::DatasetSource;
+use messages::codec::{from_body, to_body};
+use messages::v1::catalogue::ITEMS;
+use runtime::actor::{Actor, Handle, Scope};
+use runtime::spec::StartError;
+use sea_orm::DbErr;
+use serde_json::{Value, json};
+use tokio::sync::watch;
+use tokio::time::timeout;
+use uuid::Uuid;
+
+use crate::menu::{DISHES_MAX, Menu, entry_of};
+use crate::setup::Setup;
+use crate::store::{Batch, Kind, ONLY, Store};
+use crate::wire::version;
+
+const PAGE_ROWS: u64 = 2_000;
+/// Leaves room in an answer of 1 MiB.
+const MENU_BYTES_MAX: usize = 900_000;
+/// An import changes the catalogue many times a second.
+const REST: Duration = Duration::from_millis(100);
+
+#[derive(Clone, Debug, Default)]
+pub struct Published {
+    pub setup: Setup,
+    pub menu: Arc<Menu>,
+    pub version: Uuid,
+    /// Items that an entry names, but that cannot be ordered or did not fit.
+    pub left_out: Vec<String>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Ports {
+    pub(crate) store: Store,
+    pub(crate) catalogue: Arc<dyn DatasetSource>,
+    pub(crate) changed: Bell,
+    pub(crate) published: watch::Sender<Arc<Published>>,
+}
+
+pub struct MenuKeeper {
+    ports: Ports,
+    setup: Setup,
+    /// Those that an entry names, by code.
+    items: BTreeMap<String, Item>,
+    /// The generation and the version of the catalogue that `items` are of; `None` if they must be read anew.
+    read: Option<(u64, u64)>,
+}
+
+/// Replace the set-up, which has passed [`Setup::check`].
+///
+/// Sender: a page. Answer: none, once the menu is published; an error is a sentence. Repeat: yes.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "Result<(), String>")]
+pub struct PutSetup(pub Setup);
+
+/// Sender: its own task. Answer: none. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "()")]
+struct Refresh;
+
+impl MenuKeeper {
+    pub(crate) async fn open(ports: Ports) -> Result<MenuKeeper, StartError> {
+        let setup = ports.store.only(Kind::Setup).await.map_err(StartError::new)?;
+        let mut keeper = MenuKeeper { ports, setup, items: BTreeMap::new(), read: None };
+        // Before the server starts, or tills would be given an empty menu.
+        keeper.refresh().await.map_err(StartError::new)?;
+        Ok(keeper)
+    }
+
+    async fn refresh(&mut self) -> Result<(), DbErr> {
+        let catalogue = &self.ports.catalogue;
+        let now = (catalogue.generation(), catalogue.head(ITEMS).await?);
+        let mut after = match self.read.take() {
+            Some(read) if read == now => {
+                self.read = Some(read);
+                return Ok(());
+            }
+            Some((generation, version)) if generation == now.0 && self.items.len() <= DISHES_MAX => version,
+            _ => {
+                self.items.clear();
+                0
+            }
+        };
+        while after < now.1 && !self.setup.entries.is_empty() {
+            let changes = catalogue.changes(ITEMS, after, PAGE_ROWS).await?;
+            after = changes.last().map_or(now.1, |last| last.version);
+            for change in changes {
+                self.items.remove(&change.key);
+                let item = from_body::<Item>(&change.body)
+                    .ok()
+                    .filter(|item| entry_of(&self.setup, &item.code, item.group.as_ref()).is_some());
+                // One more than fits, so that the page can say that there are too many.
+                self.items.extend(item.filter(|_| self.items.len() <= DISHES_MAX).map(|item| (change.key, item)));
+            }
+        }
+        self.read = Some(now);
+        self.publish();
+        Ok(())
+    }
+
+    fn publish(&self) {
+        let mut menu = Menu::of(&self.setup, self.items.values());
+        while to_body(&menu).len() > MENU_BYTES_MAX && !menu.dishes.is_empty() {
+            menu.dishes.truncate(menu.dishes.len() * 9 / 10);
+        }
+        let left_out =
+            self.items.values().filter(|item| menu.dish(&item.code).is_none()).map(|item| item.name.clone()).collect();
+        let published =
+            Published { setup: self.setup.clone(), version: version(&menu), menu: Arc::new(menu), left_out };
+        self.ports.published.send_replace(Arc::new(published));
+    }
+}
+
+impl Actor for MenuKeeper {
+    type State = Value;
+
+    async fn started(&mut self, scope: &Scope<MenuKeeper>) -> Result<(), StartError> {
+        let (me, mut changed) = (scope.me::<Refresh>(), self.ports.changed.ear());
+        scope.spawn(async move {
+            loop {
+                me.ask(Refresh).await.ok();
+                tokio::time::sleep(REST).await;
+                timeout(LOOK_EVERY, changed.heard()).await.ok();
+            }
+        });
+        Ok(())
+    }
+
+    fn observe(&self) -> Value {
+        json!({ "dishes": self.ports.published.borrow().menu.dishes.len(), "catalogue": self.read.map(|(_, it)| it) })
+    }
+}
+
+impl Handle<Refresh> for MenuKeeper {
+    async fn handle(&mut self, _: Refresh, _: &Scope<MenuKeeper>) {
+        if let Err(error) = self.refresh().await {
+            tracing::error!(%error, "the menu cannot follow the catalogue");
+        }
+    }
+}
+
+impl Handle<PutSetup> for MenuKeeper {
+    async fn handle(&mut self, PutSetup(setup): PutSetup, _: &Scope<MenuKeeper>) -> Result<(), String> {
+        let mut batch = Batch::default();
+        batch.put(Kind::Setup, ONLY, &setup);
+        self.ports.store.commit(batch).await.map_err(|error| error.to_string())?;
+        (self.setup, self.read) = (setup, None);
+        self.refresh().await.map_err(|error| error.to_string())
+    }
+}

@@ -1,0 +1,301 @@
+//! Orders, their checks and their lines. Stored and sent as they are: fields may only be added, with defaults.
+
+use std::collections::BTreeMap;
+
+use chrono::{DateTime, FixedOffset};
+use derive_more::Display;
+use domain::ids::{ItemCode, ReceiptId, TillId};
+use domain::money::Money;
+use domain::vat::VatRate;
+use messages::v1::kitchen::{OrderKind, TicketId};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::setup::Service;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
+pub struct OrderId(pub Uuid);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
+pub struct CheckId(pub Uuid);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
+#[display("{origin}.{piece}")]
+pub struct LineId {
+    /// The command that added its portions. Lines of one origin can stand in for each other.
+    pub origin: Uuid,
+    /// 0, unless it was split off.
+    pub piece: u64,
+}
+
+impl LineId {
+    /// Unique to the line.
+    pub(crate) fn seed(self) -> Uuid {
+        derived(self.origin, self.piece)
+    }
+}
+
+/// So many portions of a line.
+pub type Pick = (LineId, u32);
+
+/// By origin.
+pub(crate) fn portions(picks: &[Pick]) -> BTreeMap<Uuid, u32> {
+    let mut portions = BTreeMap::new();
+    picks.iter().for_each(|(line, count)| *portions.entry(line.origin).or_default() += count);
+    portions
+}
+
+/// An id that a till and its server both arrive at, if both decide the same command.
+pub(crate) fn derived(from: Uuid, purpose: impl std::fmt::Display) -> Uuid {
+    Uuid::new_v5(&from, purpose.to_string().as_bytes())
+}
+
+/// Enough about an order to open it again, should a late fact find it closed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Head {
+    pub id: OrderId,
+    /// What is called out: the till's number, then two digits.
+    pub number: u64,
+    pub kind: OrderKind,
+    pub table: Option<String>,
+    pub guests: u8,
+    pub waiter: String,
+    /// The one till that may take its payment without the server.
+    pub home: Option<TillId>,
+    pub opened: DateTime<FixedOffset>,
+}
+
+impl Head {
+    /// The table, or else the number.
+    pub fn place(&self) -> String {
+        self.table.clone().unwrap_or_else(|| self.number.to_string())
+    }
+}
+
+/// One visit.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Order {
+    pub head: Head,
+    /// Never empty.
+    pub checks: Vec<Check>,
+    /// Later courses are held.
+    pub fired: u8,
+    /// How many tickets it has had.
+    pub tickets: u32,
+    /// Tills that were the home of some of its lines, and the command by which each lost them. Until it has seen that
+    /// command, such a till may still take their payment.
+    pub former_homes: BTreeMap<TillId, u64>,
+    /// The server's last command that changed it; nil if a till has changed its copy since.
+    pub version: Uuid,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Check {
+    pub id: CheckId,
+    pub lines: Vec<Line>,
+    /// For lines that are added from now on.
+    pub terms: Terms,
+    /// The equal parts in which it is paid, usually one. While there are any, it is locked.
+    pub parts: Vec<Part>,
+    /// It stays locked when a payment is given up.
+    pub is_prebilled: bool,
+}
+
+/// Each line has its own, so that it costs the same wherever it is moved.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Terms {
+    /// Of a per cent.
+    pub discount_hundredths: u32,
+    pub service: Option<Service>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Part {
+    Due,
+    Claimed(Claim),
+    Paid,
+}
+
+/// A till's right to take the payment. It never lapses: only that till or a supervisor ends it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Claim {
+    pub till: TillId,
+    pub receipt: ReceiptId,
+    /// The sequence number of its command.
+    pub since: u64,
+    /// Money may have been taken.
+    pub is_pinned: bool,
+}
+
+/// One portion, priced when it was ordered.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Portion {
+    pub code: ItemCode,
+    pub name: String,
+    pub modifiers: Vec<String>,
+    /// With its modifiers.
+    pub price: Money,
+    pub is_half: bool,
+    pub vat: VatRate,
+    pub section: Option<String>,
+    pub is_discountable: bool,
+    pub note: String,
+    /// What each station makes for it.
+    pub cooked: Vec<Cooked>,
+    /// The items that it takes off the stop list.
+    pub uses: Vec<ItemCode>,
+}
+
+impl Portion {
+    /// "Burger (Cheese, No onion)".
+    pub fn full_name(&self) -> String {
+        if self.modifiers.is_empty() {
+            self.name.clone()
+        } else {
+            format!("{} ({})", self.name, self.modifiers.join(", "))
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Cooked {
+    pub station: String,
+    pub name: String,
+    pub details: Vec<String>,
+}
+
+/// Its count never grows: more of the same is another line. That is why changes from two devices never collide.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Line {
+    pub id: LineId,
+    pub portion: Portion,
+    /// Portions that are wanted.
+    pub count: u32,
+    /// Portions that the kitchen has been told to make.
+    pub sent: u32,
+    pub tickets: Vec<TicketId>,
+    /// 0: for the whole table.
+    pub seat: u8,
+    pub course: u8,
+    pub terms: Terms,
+    pub sums: Sums,
+}
+
+/// A line's shares of what is rounded once for its check. They move with it, so a split changes no total (I-R4).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sums {
+    /// After the discount.
+    pub amount: Money,
+    pub vat: Money,
+    pub service: Money,
+    pub service_vat: Money,
+}
+
+impl Line {
+    /// Before the discount.
+    pub fn regular(&self) -> Money {
+        Money::from_minor(self.portion.price.minor() * i64::from(self.count))
+    }
+}
+
+/// `things` in groups that are the `same`, in the order of their first members.
+pub(crate) fn grouped<T>(things: impl IntoIterator<Item = T>, same: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
+    let mut groups: Vec<Vec<T>> = Vec::new();
+    for thing in things {
+        match groups.iter_mut().find(|group| same(&group[0], &thing)) {
+            Some(group) => group.push(thing),
+            None => groups.push(vec![thing]),
+        }
+    }
+    groups
+}
+
+/// Lines that a waiter sees as one.
+#[derive(Clone, Debug)]
+pub struct Row<'a>(Vec<&'a Line>);
+
+impl<'a> Row<'a> {
+    pub fn line(&self) -> &'a Line {
+        self.0[0]
+    }
+
+    pub fn count(&self) -> u32 {
+        self.0.iter().map(|line| line.count).sum()
+    }
+
+    pub fn regular(&self) -> Money {
+        self.0.iter().map(|line| line.regular()).sum()
+    }
+
+    /// Up to `count` of its portions, the newest first.
+    pub fn pick(&self, mut count: u32) -> Vec<Pick> {
+        let take = |line: &&Line| {
+            let taken = count.min(line.count);
+            count -= taken;
+            (line.id, taken)
+        };
+        self.0.iter().rev().map(take).filter(|(_, count)| *count > 0).collect()
+    }
+}
+
+impl Check {
+    pub(crate) fn new(id: CheckId, terms: Terms) -> Check {
+        Check { id, lines: Vec::new(), terms, parts: Vec::new(), is_prebilled: false }
+    }
+
+    pub fn is_locked(&self) -> bool {
+        !self.parts.is_empty()
+    }
+
+    /// With the service charge.
+    pub fn total(&self) -> Money {
+        self.lines.iter().map(|line| line.sums.amount + line.sums.service).sum()
+    }
+
+    pub fn rows(&self) -> Vec<Row<'_>> {
+        let same = |a: &&Line, b: &&Line| {
+            (&a.portion, a.seat, a.course, a.terms, a.sent > 0, &a.tickets)
+                == (&b.portion, b.seat, b.course, b.terms, b.sent > 0, &b.tickets)
+        };
+        grouped(&self.lines, same).into_iter().map(Row).collect()
+    }
+
+    /// All of it.
+    pub fn picks(&self) -> Vec<Pick> {
+        self.lines.iter().filter(|line| line.count > 0).map(|line| (line.id, line.count)).collect()
+    }
+
+    /// With the index of each part.
+    pub fn claims(&self) -> impl Iterator<Item = (usize, Claim)> {
+        self.parts.iter().enumerate().filter_map(|(index, part)| match part {
+            Part::Claimed(claim) => Some((index, *claim)),
+            _ => None,
+        })
+    }
+
+    /// The part to pay next. If all that are left are claimed, the first of those, whose refusal then names the till.
+    pub fn next_part(&self) -> usize {
+        let due = self.parts.iter().position(|part| *part == Part::Due);
+        due.or(self.claims().next().map(|(index, _)| index)).unwrap_or(0)
+    }
+
+    /// Whether money has been taken for it, or may have been.
+    pub(crate) fn has_money(&self) -> bool {
+        self.parts.contains(&Part::Paid) || self.claims().any(|(_, claim)| claim.is_pinned)
+    }
+}
+
+impl Order {
+    pub fn lines(&self) -> impl Iterator<Item = &Line> {
+        self.checks.iter().flat_map(|check| &check.lines)
+    }
+
+    pub fn total(&self) -> Money {
+        self.checks.iter().map(Check::total).sum()
+    }
+
+    /// The next course that waits to be fired.
+    pub fn held(&self) -> Option<u8> {
+        self.lines().filter(|line| line.course > self.fired && line.sent < line.count).map(|line| line.course).min()
+    }
+}

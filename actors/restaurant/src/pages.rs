@@ -1,0 +1,76 @@
+//! The restaurant's pages at the store server: orders on a phone, the stop list, reports and the set-up.
+
+mod dish;
+mod phone;
+mod sales;
+mod setup;
+mod stop_list;
+
+use uuid::Uuid;
+use web::forms::{Filled, text};
+use web::page::{Ground, Page};
+use web::rights::Right::{ServeGuests, SetUpRestaurant, ViewSales};
+use web::routes::{Guarded, get, post};
+use web::site::{Banner, MenuItem, Pages};
+use web::texts::Texts;
+
+use crate::command::{Command, Outcome, Request};
+use crate::order::derived;
+use crate::refusal::Refusal;
+use crate::tree::Restaurant;
+
+const MENU: [MenuItem; 4] = [
+    MenuItem { href: phone::PATH, label: "tables-title", right: ServeGuests },
+    MenuItem { href: stop_list::PATH, label: "stop-title", right: ServeGuests },
+    MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales },
+    MenuItem { href: setup::PATH, label: "menu-title", right: SetUpRestaurant },
+];
+
+impl Ground for Restaurant {
+    fn texts() -> &'static Texts {
+        &crate::TEXTS
+    }
+}
+
+/// A print server on another machine cannot put its alarm on this node's pages, so with `repeats_alarm` these do.
+pub fn pages(restaurant: Restaurant, repeats_alarm: bool) -> Pages {
+    let views = restaurant.views.clone();
+    Pages::new(&MENU, routes, restaurant).banner(move |words, _| {
+        let kitchen = &views.borrow().kitchen;
+        let count = kitchen.board.flagged_count;
+        let silent = kitchen.is_silent.then(|| words.say("alarm-silent"));
+        let flagged = (count > 0 && (repeats_alarm || kitchen.is_silent))
+            .then(|| words.with("alarm-flagged", [("count", count.into())]));
+        let text = silent.into_iter().chain(flagged).collect::<Vec<_>>().join(" ");
+        (!text.is_empty()).then_some(Banner { text, href: phone::PATH, is_urgent: true })
+    })
+}
+
+fn routes() -> Vec<Guarded> {
+    vec![
+        get(phone::PATH, Some(ServeGuests), |route| route.to(phone::page)),
+        post(phone::PATH, Some(ServeGuests), |route| route.to(phone::act)),
+        get("/live/tables", Some(ServeGuests), |route| route.to(phone::live)),
+        get("/tables/phone.css", Some(ServeGuests), |route| route.to(phone::style)),
+        get(dish::PATH, Some(ServeGuests), |route| route.to(dish::page)),
+        post(dish::PATH, Some(ServeGuests), |route| route.to(dish::add)),
+        get(stop_list::PATH, Some(ServeGuests), |route| route.to(stop_list::page)),
+        post(stop_list::PATH, Some(ServeGuests), |route| route.to(stop_list::change)),
+        get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)),
+        get(setup::PATH, Some(SetUpRestaurant), |route| route.to(setup::page)),
+        post(setup::PATH, Some(SetUpRestaurant), |route| route.to(setup::save)),
+    ]
+}
+
+/// Carries out what a form asks. A form with a `token` that is sent twice, by a double tap or a reload over bad Wi-Fi,
+/// is carried out once.
+async fn run<R>(page: &Page<R, Restaurant>, sent: &Filled, command: Command) -> Outcome {
+    let token = text(sent, "token").parse();
+    let id = token.map_or_else(|_| Uuid::now_v7(), |token| derived(token, format!("{sent:?}")));
+    let request = Request { id, waiter: page.visitor.name.clone(), command };
+    page.requests.ask(request).await.unwrap_or(Err(Refusal::NoAnswer))
+}
+
+fn refused<R>(page: &Page<R, Restaurant>, refusal: &Refusal) -> web::refusal::Refusal {
+    web::refusal::Refusal::against_rules(refusal.said(&page.words))
+}

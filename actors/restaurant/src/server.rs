@@ -1,0 +1,309 @@
+//! The restaurant server: the one writer of a store's orders.
+//!
+//! A restart keeps all orders and the tickets that the print server does not have yet. It forgets only what the tills
+//! have seen, which they report again at once.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use actix::Message;
+use domain::ids::TillId;
+use futures_util::future::BoxFuture;
+use link::bell::Bell;
+use messages::v1::kitchen::{Deliver, Delivered, Routing, Ticket, TicketId};
+use runtime::actor::{Actor, Handle, Scope};
+use runtime::clock::Clock;
+use runtime::spec::StartError;
+use sea_orm::DbErr;
+use serde_json::{Value, json};
+use tokio::sync::watch;
+use tokio::time::timeout;
+use uuid::Uuid;
+
+use crate::command::{Command, Outcome, Request};
+use crate::decide::{Context, catch_up, decide};
+use crate::event::{Event, Fact};
+use crate::floor::Floor;
+use crate::kitchen::Outgoing;
+use crate::menu_keeper::Published;
+use crate::refusal::Refusal;
+use crate::reports;
+use crate::store::{Batch, Kind, Store};
+use crate::view::View;
+use crate::wire::{News, Report, fitting, version};
+
+/// How often the print server is asked about the tickets.
+const ASK_PRINT_EVERY: Duration = Duration::from_millis(250);
+
+/// Reaches the print server, in this process or another. It has a deadline of its own; the error is a sentence.
+pub type PrintLine = Arc<dyn Fn(Deliver) -> BoxFuture<'static, Result<Delivered, String>> + Send + Sync>;
+
+#[derive(Clone)]
+pub(crate) struct Ports {
+    pub(crate) store: Store,
+    pub(crate) clock: Clock,
+    pub(crate) menu: watch::Receiver<Arc<Published>>,
+    pub(crate) print: PrintLine,
+    pub(crate) views: watch::Sender<Arc<View>>,
+}
+
+pub struct Server {
+    ports: Ports,
+    floor: Floor,
+    /// Of the last accepted command.
+    sequence: u64,
+    seen: BTreeMap<TillId, u64>,
+    outgoing: Outgoing,
+    /// The print server's, with its version, for tills that must print alone. `None` until it has answered.
+    routing: Option<(Routing, Uuid)>,
+    /// Rung when there is something for the print server.
+    to_print: Bell,
+}
+
+/// Sender: a till, through the link. Answer: what it lacks, after the commit. Repeat: yes.
+#[derive(Debug, Message)]
+#[rtype(result = "Result<News, Refusal>")]
+pub(crate) struct FromTill(pub(crate) TillId, pub(crate) Report);
+
+/// Sender: its own task. Answer: what to offer next. Repeat: yes.
+#[derive(Debug, Message)]
+#[rtype(result = "Deliver")]
+struct NextDelivery;
+
+/// Sender: its own task, with the tickets that it offered. Answer: whether more should go at once. Repeat: yes.
+#[derive(Debug, Message)]
+#[rtype(result = "bool")]
+struct Answered(Vec<TicketId>, Result<Delivered, String>);
+
+/// One transaction in the making.
+struct Change {
+    floor: Floor,
+    sequence: u64,
+    tickets: Vec<Ticket>,
+    batch: Batch,
+    /// The last command in it.
+    version: Option<Uuid>,
+}
+
+impl Change {
+    /// `is_printed`: its tickets are in a till's own queue, and come from there.
+    fn accept(&mut self, fact: &Fact, outcome: &Outcome, is_printed: bool, now_ms: i64) {
+        self.sequence += 1;
+        self.version = Some(fact.id);
+        self.batch.command(fact.id, Some(self.sequence), now_ms, outcome);
+        for event in &fact.events {
+            let incidents = self.floor.apply(event, self.sequence);
+            reports::note(&mut self.batch, fact, event, &incidents);
+            if let (Event::Ticketed(ticket), false) = (event, is_printed) {
+                self.tickets.push(Ticket::clone(ticket));
+            }
+        }
+    }
+}
+
+impl Server {
+    pub(crate) async fn open(ports: Ports) -> Result<Server, StartError> {
+        let store = &ports.store;
+        let loaded = async {
+            Ok((store.floor().await?, store.last_sequence().await?, store.records(Kind::Ticket, None).await?))
+        };
+        let (floor, sequence, tickets) = loaded.await.map_err(|error: DbErr| StartError::new(error))?;
+        let (seen, outgoing) = (BTreeMap::new(), Outgoing::of(tickets));
+        Ok(Server { ports, floor, sequence, seen, outgoing, routing: None, to_print: Bell::new() })
+    }
+
+    fn change(&self) -> Change {
+        Change {
+            floor: self.floor.clone(),
+            sequence: self.sequence,
+            tickets: Vec::new(),
+            batch: Batch::default(),
+            version: None,
+        }
+    }
+
+    fn context<'a>(&'a self, change: &Change, menu: &'a Published, till: Option<TillId>) -> Context<'a> {
+        Context {
+            menu: &menu.menu,
+            at: self.ports.clock.now(),
+            till,
+            sequence: Some(change.sequence + 1),
+            seen: &self.seen,
+        }
+    }
+
+    /// A fact is skipped if its command was accepted before: then the till had only missed the answer.
+    async fn take_facts(&self, change: &mut Change, facts: &[Fact]) -> Result<(), DbErr> {
+        let (menu, now_ms) = (self.ports.menu.borrow().clone(), self.ports.clock.now_ms());
+        for fact in facts {
+            if !matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
+                change.accept(fact, &Ok(None), true, now_ms);
+                let cancellations = catch_up(&change.floor, self.context(change, &menu, None), fact);
+                if !cancellations.events.is_empty() {
+                    change.accept(&cancellations, &Ok(None), false, now_ms);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn take_request(
+        &self,
+        change: &mut Change,
+        request: &Request,
+        till: Option<TillId>,
+    ) -> Result<Outcome, DbErr> {
+        if let Some(outcome) = self.ports.store.outcome(request.id).await? {
+            return Ok(outcome);
+        }
+        let (menu, now_ms) = (self.ports.menu.borrow().clone(), self.ports.clock.now_ms());
+        let decided = match request.command {
+            Command::Add { .. } | Command::Repeat { .. } if self.outgoing.is_full() => Err(Refusal::Backlog),
+            _ => decide(&change.floor, self.context(change, &menu, till), request),
+        };
+        let outcome = decided.as_ref().map(|(_, order)| *order).map_err(Refusal::clone);
+        match decided {
+            Ok((fact, _)) => change.accept(&fact, &outcome, false, now_ms),
+            // Remembered, so that a late copy is not accepted after the waiter has been told no.
+            Err(_) => change.batch.command(request.id, None, now_ms, &outcome),
+        }
+        Ok(outcome)
+    }
+
+    async fn commit(
+        &mut self,
+        Change { mut floor, sequence, tickets, mut batch, version }: Change,
+    ) -> Result<(), DbErr> {
+        if batch.0.is_empty() && tickets.is_empty() {
+            return Ok(());
+        }
+        batch.floor(&self.floor, &mut floor, version);
+        batch.tickets(&self.outgoing.delivered, &tickets);
+        self.ports.store.commit(batch).await.inspect_err(|error| tracing::error!(%error, "orders cannot be stored"))?;
+        (self.floor, self.sequence) = (floor, sequence);
+        self.outgoing.delivered.clear();
+        if !tickets.is_empty() {
+            self.outgoing.tickets.extend(tickets);
+            self.to_print.ring();
+        }
+        self.publish();
+        Ok(())
+    }
+
+    fn publish(&self) {
+        let (floor, menu, kitchen) =
+            (self.floor.clone(), self.ports.menu.borrow().menu.clone(), self.outgoing.kitchen.clone());
+        self.ports.views.send_replace(Arc::new(View { floor, menu, kitchen, is_online: true, unsent: 0 }));
+    }
+
+    /// The menu travels alone, because it may fill most of an answer.
+    fn news(&self, report: &Report) -> News {
+        let menu = self.ports.menu.borrow().clone();
+        if report.menu != menu.version {
+            return News { menu: Some(menu.menu.clone()), ..News::default() };
+        }
+        let changed =
+            self.floor.orders.values().filter(|order| report.orders.get(&order.head.id) != Some(&order.version));
+        let orders = fitting(changed.clone().cloned());
+        News {
+            sequence: (orders.len() == changed.count()).then_some(self.sequence),
+            orders,
+            gone: report.orders.keys().filter(|id| !self.floor.orders.contains_key(id)).copied().collect(),
+            routing: self.routing.as_ref().filter(|(_, version)| *version != report.routing).map(|(it, _)| it.clone()),
+            counts: self.floor.counts.clone(),
+            seen: self.seen.clone(),
+            kitchen: self.outgoing.kitchen.clone(),
+            ..News::default()
+        }
+    }
+}
+
+impl Actor for Server {
+    type State = Value;
+
+    async fn started(&mut self, scope: &Scope<Server>) -> Result<(), StartError> {
+        self.publish();
+        let (next, answered) = (scope.me::<NextDelivery>(), scope.me::<Answered>());
+        let (print, mut to_print) = (self.ports.print.clone(), self.to_print.ear());
+        // In a task, so that no waiter waits for a print server.
+        scope.spawn(async move {
+            loop {
+                let mut has_more = false;
+                if let Ok(deliver) = next.ask(NextDelivery).await {
+                    let offered = deliver.tickets.iter().map(|ticket| ticket.id).collect();
+                    has_more = answered.ask(Answered(offered, print(deliver).await)).await == Ok(true);
+                }
+                if !has_more {
+                    timeout(ASK_PRINT_EVERY, to_print.heard()).await.ok();
+                }
+            }
+        });
+        Ok(())
+    }
+
+    fn observe(&self) -> Value {
+        json!({
+            "orders": self.floor.orders.len(),
+            "sequence": self.sequence,
+            "tickets_undelivered": self.outgoing.tickets.len(),
+            "tickets_flagged": self.outgoing.kitchen.board.flagged_count,
+        })
+    }
+}
+
+impl Handle<Request> for Server {
+    async fn handle(&mut self, request: Request, _: &Scope<Server>) -> Outcome {
+        let mut change = self.change();
+        let outcome = self.take_request(&mut change, &request, None).await?;
+        self.commit(change).await?;
+        outcome
+    }
+}
+
+impl Handle<FromTill> for Server {
+    async fn handle(&mut self, FromTill(till, mut report): FromTill, _: &Scope<Server>) -> Result<News, Refusal> {
+        let mut change = self.change();
+        self.take_facts(&mut change, &report.facts).await?;
+        let has_tickets = !self.outgoing.is_full();
+        change.tickets.extend(std::mem::take(&mut report.tickets).into_iter().filter(|_| has_tickets));
+        let mut outcome = None;
+        if let Some(request) = &report.request {
+            outcome = Some(self.take_request(&mut change, request, Some(till)).await?);
+        }
+        self.commit(change).await?;
+        if !report.decisions.is_empty() {
+            self.outgoing.decide(std::mem::take(&mut report.decisions));
+            self.to_print.ring();
+        }
+        if report.has_more {
+            return Ok(News { has_tickets, ..News::default() });
+        }
+        // A number from the future is that of a database which has since been replaced by a backup.
+        let seen = self.seen.entry(till).or_default();
+        *seen = if report.seen > self.sequence { 0 } else { report.seen.max(*seen) };
+        Ok(News { outcome, has_tickets, ..self.news(&report) })
+    }
+}
+
+impl Handle<NextDelivery> for Server {
+    async fn handle(&mut self, _: NextDelivery, _: &Scope<Server>) -> Deliver {
+        self.outgoing.next(&self.floor)
+    }
+}
+
+impl Handle<Answered> for Server {
+    async fn handle(&mut self, Answered(offered, answer): Answered, _: &Scope<Server>) -> bool {
+        if let (Err(error), false) = (&answer, self.outgoing.kitchen.is_silent) {
+            tracing::error!(error, "kitchen tickets cannot be handed to the print server");
+        }
+        let answer = answer.ok();
+        self.outgoing.heard(&offered, answer.as_ref());
+        self.publish();
+        let Some(Delivered { is_taken, routing, .. }) = answer else { return false };
+        if self.routing.as_ref().is_none_or(|(known, _)| *known != routing) {
+            self.routing = Some((routing.clone(), version(&routing)));
+        }
+        is_taken && !self.outgoing.tickets.is_empty()
+    }
+}

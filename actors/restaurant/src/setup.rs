@@ -1,0 +1,160 @@
+//! What a store's administrator enters about the restaurant, and its checks. Names and prices of dishes are not here:
+//! they come from the catalogue.
+
+use std::collections::BTreeSet;
+
+use domain::ids::ItemCode;
+use domain::money::Money;
+use domain::require;
+use domain::validation::{Mistake, is_plain};
+use domain::vat::VatRate;
+use serde::{Deserialize, Serialize};
+
+const ROWS_MAX: usize = 500;
+pub const TABLES_MAX: usize = 500;
+const NAME_CHARS_MAX: usize = 60;
+/// What fits a tile of the till's screen.
+const TABLE_CHARS_MAX: usize = 10;
+pub const COURSE_MAX: u8 = 9;
+/// Of one group in one dish.
+const CHOICES_MAX: u32 = 20;
+/// A combo, a dish in it, that dish's sauce.
+const DEPTH_MAX: usize = 3;
+const PRICE_MAX: Money = Money::from_minor(100_000_000);
+const SERVICE_HUNDREDTHS_MAX: u32 = 3_000;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Setup {
+    pub entries: Vec<Entry>,
+    pub groups: Vec<Group>,
+    pub rooms: Vec<Room>,
+    pub service: Option<Service>,
+}
+
+/// Puts an item, or all items of a catalogue group, on the menu.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Entry {
+    /// An item's code, or else the name of a group. An entry for the code wins.
+    pub what: String,
+    /// `None`: nobody prepares it, like a bottle of water, or a combo apart from its dishes.
+    pub station: Option<String>,
+    /// `None`: the first.
+    pub course: Option<u8>,
+    /// What half a portion costs, in per cent of a whole one. `None`: there are no halves.
+    pub half_percent: Option<u32>,
+    /// The names of its groups of modifiers.
+    pub groups: Vec<String>,
+}
+
+/// Modifiers to choose from.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Group {
+    pub name: String,
+    pub least: u32,
+    pub most: u32,
+    /// So many of the chosen ones, the cheapest first, cost nothing.
+    pub free: u32,
+    pub modifiers: Vec<Modifier>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Modifier {
+    pub name: String,
+    /// Added to the price of the dish.
+    pub price: Money,
+    /// Set if it is prepared apart from the dish.
+    pub station: Option<String>,
+    /// The item that it uses up on the stop list.
+    pub item: Option<ItemCode>,
+    /// Asked for once it is chosen.
+    pub groups: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Room {
+    pub name: String,
+    pub tables: Vec<String>,
+}
+
+/// The service charge that orders at tables begin with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Service {
+    /// Of a per cent.
+    pub hundredths: u32,
+    pub vat: VatRate,
+}
+
+fn check_name(name: &str, chars_max: usize) -> Result<(), Mistake> {
+    require!(is_plain(name, chars_max), "", "bad-name", name = name, max = chars_max);
+    Ok(())
+}
+
+fn check_unique<'a>(names: impl Iterator<Item = &'a String>, chars_max: usize) -> Result<(), Mistake> {
+    let mut seen = BTreeSet::new();
+    for name in names {
+        check_name(name, chars_max)?;
+        require!(seen.insert(name.to_lowercase()), "", "bad-twice", name = name);
+    }
+    Ok(())
+}
+
+impl Setup {
+    pub fn check(&self) -> Result<(), Mistake> {
+        let modifiers = self.groups.iter().flat_map(|group| &group.modifiers);
+        let tables = self.rooms.iter().flat_map(|room| &room.tables);
+        let rows = [self.entries.len(), self.groups.len(), modifiers.count(), self.rooms.len()];
+        require!(rows.iter().all(|rows| *rows <= ROWS_MAX), "", "bad-many-rows", max = ROWS_MAX);
+        require!(tables.clone().count() <= TABLES_MAX, "", "bad-many-tables", max = TABLES_MAX);
+        check_unique(tables, TABLE_CHARS_MAX)?;
+        check_unique(self.rooms.iter().map(|room| &room.name), NAME_CHARS_MAX)?;
+        check_unique(self.entries.iter().map(|entry| &entry.what), domain::item::GROUP_CHARS_MAX)?;
+        check_unique(self.groups.iter().map(|group| &group.name), NAME_CHARS_MAX)?;
+        for Entry { what, station, course, half_percent, groups } in &self.entries {
+            self.check_use(station.as_deref(), groups)?;
+            require!(course.is_none_or(|course| (1..=COURSE_MAX).contains(&course)), "", "bad-course", name = what);
+            require!(half_percent.is_none_or(|percent| (1..=100).contains(&percent)), "", "bad-half", name = what);
+        }
+        self.groups.iter().try_for_each(|group| self.check_group(group))?;
+        let fits = self.service.is_none_or(|service| (1..=SERVICE_HUNDREDTHS_MAX).contains(&service.hundredths));
+        require!(fits, "", "bad-service", max = SERVICE_HUNDREDTHS_MAX / 100);
+        self.check_depth()
+    }
+
+    fn check_use(&self, station: Option<&str>, groups: &[String]) -> Result<(), Mistake> {
+        station.map_or(Ok(()), |station| check_name(station, NAME_CHARS_MAX))?;
+        for name in groups {
+            require!(self.groups.iter().any(|group| group.name == *name), "", "bad-no-group", name = name);
+        }
+        check_unique(groups.iter(), NAME_CHARS_MAX)
+    }
+
+    fn check_group(&self, group: &Group) -> Result<(), Mistake> {
+        let Group { name, least, most, free, modifiers } = group;
+        let fits = (1..=CHOICES_MAX).contains(most) && least <= most && free <= most;
+        require!(fits, "", "bad-choices", name = name, max = CHOICES_MAX);
+        require!(!modifiers.is_empty(), "", "bad-empty-group", name = name);
+        // Dishes list their groups with commas between them.
+        require!(!name.contains(','), "", "bad-comma", name = name);
+        check_unique(modifiers.iter().map(|modifier| &modifier.name), NAME_CHARS_MAX)?;
+        for Modifier { name, price, station, item, groups } in modifiers {
+            require!((Money::ZERO..=PRICE_MAX).contains(price), "", "bad-price", name = name);
+            item.iter().try_for_each(|item| check_name(&item.0, domain::item::CODE_CHARS_MAX))?;
+            self.check_use(station.as_deref(), groups)?;
+        }
+        Ok(())
+    }
+
+    /// Also refuses a group that contains itself.
+    fn check_depth(&self) -> Result<(), Mistake> {
+        let mut level: BTreeSet<&String> = self.groups.iter().map(|group| &group.name).collect();
+        for _ in 0..DEPTH_MAX {
+            let reached = self.groups.iter().filter(|group| level.contains(&group.name));
+            level = reached.flat_map(|group| &group.modifiers).flat_map(|modifier| &modifier.groups).collect();
+        }
+        level.first().map_or(Ok(()), |name| Err(domain::mistake!("", "bad-depth", name = name, max = DEPTH_MAX)))
+    }
+}

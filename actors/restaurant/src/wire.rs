@@ -1,0 +1,76 @@
+//! The one request from a till's desk to its server, and the answer (`link::requests::ORDERS`). Fields may only be
+//! added, with defaults.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use domain::ids::TillId;
+use messages::codec::to_body;
+use messages::v1::kitchen::{Decision, Routing, Ticket, TicketId};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::command::{Outcome, Request};
+use crate::event::Fact;
+use crate::floor::Counts;
+use crate::kitchen::Kitchen;
+use crate::menu::Menu;
+use crate::order::{Order, OrderId};
+
+/// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
+const LIST_BYTES_MAX: usize = 128 * 1024;
+
+/// May be repeated: the server knows facts, requests and tickets by their ids.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Report {
+    /// What the till has decided alone, oldest first.
+    pub(crate) facts: Vec<Fact>,
+    /// More facts follow. Until they are in, the till wants no orders and has seen nothing.
+    pub(crate) has_more: bool,
+    pub(crate) request: Option<Request>,
+    /// What the till's own print queue has done or given up.
+    pub(crate) tickets: Vec<Ticket>,
+    pub(crate) decisions: Vec<(TicketId, Decision)>,
+    /// The versions of what the till has.
+    pub(crate) orders: BTreeMap<OrderId, Uuid>,
+    pub(crate) menu: Uuid,
+    pub(crate) routing: Uuid,
+    /// The last command whose effects it has stored.
+    pub(crate) seen: u64,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct News {
+    pub(crate) outcome: Option<Outcome>,
+    /// False if the server had no room for the report's tickets.
+    pub(crate) has_tickets: bool,
+    /// Those that the till lacks or has in another version.
+    pub(crate) orders: Vec<Arc<Order>>,
+    pub(crate) gone: Vec<OrderId>,
+    pub(crate) menu: Option<Arc<Menu>>,
+    pub(crate) routing: Option<Routing>,
+    /// The last command, if the till now has everything up to it. `None`: it must ask again.
+    pub(crate) sequence: Option<u64>,
+    pub(crate) counts: Counts,
+    /// The last command that each till has stored.
+    pub(crate) seen: BTreeMap<TillId, u64>,
+    pub(crate) kitchen: Kitchen,
+}
+
+/// A version that follows from the content.
+pub(crate) fn version(content: &impl Serialize) -> Uuid {
+    Uuid::new_v5(&Uuid::nil(), &to_body(content))
+}
+
+/// The first of `things` that fit one list.
+pub(crate) fn fitting<T: Serialize>(things: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut bytes = 0;
+    let fits = |thing: &T| {
+        let is_first = bytes == 0;
+        bytes += to_body(thing).len();
+        is_first || bytes <= LIST_BYTES_MAX
+    };
+    things.into_iter().take_while(fits).collect()
+}

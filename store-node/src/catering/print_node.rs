@@ -1,0 +1,74 @@
+//! The print server on a machine of its own: a node with its queue, its pages and their users, and no link.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use actix_web::web::{Data, ServiceConfig};
+use anyhow::Context;
+use backoffice::sign_in::{self, PeopleTable};
+use domain::ids::StoreId;
+use migrations::database::Database;
+use migrations::{PrintMigrator, ServerMigrator};
+use print::remote::{self, BODY_BYTES_MAX};
+use print::tree::Place;
+use runtime::clock::Clock;
+use runtime::node::{Node, Tree};
+use web::doors::{ApiToken, Doors};
+use web::ops::{self, OpsState, OpsToken};
+use web::rights::Role;
+use web::routes::Limits;
+use web::server::Serve;
+use web::site::Site;
+
+use crate::nodes;
+
+const LIMITS: Limits = Limits { json_bytes_max: BODY_BYTES_MAX, form_bytes_max: 256 * 1024 };
+
+pub struct PrintNode {
+    pub node: Node,
+    pub address: SocketAddr,
+    /// Of "admin", if it was made up just now.
+    pub first_password: Option<String>,
+}
+
+/// Apart from the store server's own queue, should the two share a data folder.
+pub fn file(data: &Path, store: &StoreId) -> PathBuf {
+    nodes::store_folder(data, store).join("print-server").join(print::FILE)
+}
+
+impl PrintNode {
+    pub async fn start(
+        file: &Path,
+        store: &StoreId,
+        listen: &str,
+        settings: &remote::Settings,
+        token: OpsToken,
+    ) -> anyhow::Result<PrintNode> {
+        let failed = || format!("cannot open the databases beside {}", file.display());
+        std::fs::create_dir_all(file.with_file_name("")).with_context(failed)?;
+        let queue = Database::open_sqlite::<PrintMigrator>(file).await.with_context(failed)?;
+        let people = Database::open_sqlite::<ServerMigrator>(&file.with_file_name("people.sqlite"))
+            .await
+            .with_context(failed)?;
+        let first_password = sign_in::first(&people, Role::StoreAdmin, settings.admin_password.as_deref()).await?;
+
+        let mut tree = Tree::new(format!("{store}/print"));
+        let (http, clock) = (web::server::grow(&mut tree), Clock::system());
+        let pages = print::pages::pages_alone(print::tree::grow(&mut tree, queue, &clock, Place::Server));
+        let (node, site) = (tree.start().await, Site::new(&format!("Kitchen {store}"), clock, vec![pages]));
+
+        let store_server = ApiToken::new("store server", &settings.token, Role::Waiter);
+        let doors = Doors::new(PeopleTable::new(people), vec![store_server], "openstore_print", false);
+        let ops = OpsState::new(node.clone(), token, |_| {});
+        let routes = Arc::new(move |config: &mut ServiceConfig| {
+            config.app_data(Data::new(doors.clone()));
+            ops::configure(config, ops.clone());
+            site.configure(config, LIMITS);
+        });
+        let address =
+            nodes::serve(&http, Serve { address: listen.to_owned(), tls: None, https: false, threads: 1, routes })
+                .await?;
+        Ok(PrintNode { node, address, first_password })
+    }
+}

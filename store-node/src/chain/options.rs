@@ -1,0 +1,64 @@
+//! What a chain in one process is built from.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use domain::ids::StoreId;
+use messages::v1::licence::Product;
+use program::feature::Feature;
+use program::settings::Sections;
+use runtime::clock::Clock;
+use scales::keeper::ScaleSettings;
+use till::UnknownOperators;
+
+use crate::tree::Ground;
+
+pub struct ChainOptions {
+    pub data: PathBuf,
+    pub clock: Clock,
+    /// The link address of an external head office and the stores' token there; without it one is started here.
+    pub hq: Option<(String, String)>,
+    /// Where the head office started here serves its pages and its link; port 0 picks a free port.
+    pub hq_listen: String,
+    /// The token that admits every node of the chain.
+    pub token: String,
+    /// The operator's token of the head office.
+    pub ops_token: Option<String>,
+    /// The password of the head office's "admin".
+    pub admin_password: Option<String>,
+    /// Whether operators who are not on the staff list may work.
+    pub unknown_operators: UnknownOperators,
+    /// Whether the emulated devices keep their memory with the data, for a chain that will be restarted.
+    pub devices_remember: bool,
+    /// The label scales of each store.
+    pub scales: BTreeMap<StoreId, Vec<ScaleSettings>>,
+    /// Addresses of PostgreSQL databases, by store code or "hq"; the others are files.
+    pub databases: BTreeMap<String, String>,
+    /// Settings of features, by store code or "hq".
+    pub sections: BTreeMap<String, Sections>,
+    /// What every store and till runs.
+    pub product: Product,
+    /// The features of each store server.
+    pub features: fn() -> Vec<Feature<Ground>>,
+}
+
+impl ChainOptions {
+    pub fn new(data: PathBuf, clock: Clock) -> ChainOptions {
+        ChainOptions {
+            data,
+            clock,
+            hq: None,
+            hq_listen: "127.0.0.1:0".to_owned(),
+            token: "chain".to_owned(),
+            ops_token: None,
+            admin_password: None,
+            unknown_operators: UnknownOperators::Allow,
+            devices_remember: false,
+            scales: BTreeMap::new(),
+            databases: BTreeMap::new(),
+            sections: BTreeMap::new(),
+            product: Product::default(),
+            features: crate::features::all,
+        }
+    }
+}

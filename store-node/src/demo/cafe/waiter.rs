@@ -1,0 +1,142 @@
+//! A simulated waiter: a few tables at once, from the first drink to the payment. The terrace is left to the visitor.
+
+use std::time::Duration;
+
+use domain::ids::{OperatorNumber, TillId};
+use domain::money::Money;
+use domain::tender::TenderKind;
+use futures_util::future::join_all;
+use messages::v1::kitchen::OrderKind;
+use messages::v1::till::{TillCommand, TillReply};
+use rand::rngs::StdRng;
+use rand::seq::IndexedRandom;
+use rand::{RngExt, SeedableRng};
+use restaurant::bill;
+use restaurant::command::{Command, Request};
+use restaurant::menu::{Choice, Chosen, Menu};
+use restaurant::order::{Order, OrderId};
+use restaurant::tree::TillDesk;
+use tokio::sync::Mutex;
+
+use crate::demo::goods;
+use crate::demo::shopper::Pace;
+use crate::nodes::TillNode;
+
+const TABLES_EACH: u32 = 4;
+const FLOAT: Money = Money::from_minor(500_000);
+/// More receipts than any table of the demonstration needs.
+const RECEIPTS_MAX: usize = 12;
+
+struct Waiter {
+    till: TillNode,
+    desk: TillDesk,
+    operator: (OperatorNumber, &'static str, &'static str),
+    pace: Pace,
+    /// One receipt at a time.
+    at_till: Mutex<()>,
+}
+
+/// Serves until the task is dropped.
+pub async fn work(till: TillNode, number: TillId, pace: Pace) {
+    let (Some(desk), Some((operator, name, pin, _))) =
+        (till.desk.clone(), goods::operators().into_iter().nth(number.0 as usize - 1))
+    else {
+        return;
+    };
+    let waiter = Waiter { till, desk, operator: (operator, name, pin), pace, at_till: Mutex::new(()) };
+    let tables = (1..=TABLES_EACH).map(|table| (number.0 - 1) * TABLES_EACH + table);
+    join_all(tables.map(async |table| {
+        let mut random = StdRng::seed_from_u64(table.into());
+        loop {
+            waiter.pause(&mut random, 20_000).await;
+            waiter.serve(&mut random, table).await;
+        }
+    }))
+    .await;
+}
+
+/// Random modifiers that satisfy `groups`.
+pub fn modifiers(menu: &Menu, groups: &[String], random: &mut StdRng) -> Vec<Chosen> {
+    let mut chosen = Vec::new();
+    for group in groups.iter().filter_map(|name| menu.groups.get(name)) {
+        for _ in 0..random.random_range(group.least..=group.most) {
+            let Some(modifier) = group.modifiers.choose(random) else { break };
+            let nested = modifiers(menu, &modifier.groups, random);
+            chosen.push(Chosen { group: group.name.clone(), name: modifier.name.clone(), nested });
+        }
+    }
+    chosen
+}
+
+impl Waiter {
+    /// Waits `about_ms` of the café's time, give or take half.
+    async fn pause(&self, random: &mut StdRng, about_ms: u64) {
+        let ms = random.random_range(about_ms / 2..=about_ms * 3 / 2) / u64::from(self.pace.0);
+        tokio::time::sleep(Duration::from_millis(ms)).await;
+    }
+
+    /// A refusal is no matter: the visitor may have stopped a dish or paid the table.
+    async fn run(&self, command: Command) -> Option<OrderId> {
+        self.desk.desk.reference().ask(Request::new(self.operator.1, command)).await.ok()?.ok()?
+    }
+
+    async fn key(&self, command: TillCommand) -> Option<TillReply> {
+        self.till.commands.ask(command).await.ok()?.ok()
+    }
+
+    fn order(&self, id: OrderId) -> Option<Order> {
+        self.desk.views.borrow().floor.orders.get(&id).map(|order| Order::clone(order))
+    }
+
+    async fn serve(&self, random: &mut StdRng, table: u32) -> Option<()> {
+        let guests = random.random_range(1..=4);
+        let order = self.run(Command::Open { kind: OrderKind::Table, table: Some(table.to_string()), guests }).await?;
+        let menu = self.desk.views.borrow().menu.clone();
+        for seat in (1..=guests).flat_map(|seat| [seat; 3]) {
+            let Some(dish) = menu.dishes.choose(random) else { break };
+            let choice = Choice { modifiers: modifiers(&menu, &dish.groups, random), ..Choice::plain(&dish.code.0) };
+            self.run(Command::Add { order, check: None, choice, count: 1, seat, course: None }).await;
+            self.pause(random, 2_000).await;
+        }
+        self.run(Command::Send { order }).await;
+        for _ in 0..2 {
+            self.pause(random, 40_000).await;
+            self.run(Command::Fire { order }).await;
+        }
+        let check = self.order(order)?.checks.swap_remove(0);
+        let last = check.lines.last().map(|line| vec![(line.id, 1)]).unwrap_or_default();
+        self.run(match random.random_range(0..8) {
+            0 => Command::Void { picks: last, reason: "It took too long".to_owned(), is_wasted: false },
+            1 => Command::Service { check: check.id, is_charged: false, reason: "The guest refused it".to_owned() },
+            2 | 3 => Command::SplitBySeat { check: check.id },
+            4 => Command::PreBill { check: check.id, parts: guests, print: None },
+            _ => Command::Tip { order: Some(order), amount: Money::from_minor(20_000), is_by_card: false },
+        })
+        .await;
+        self.pause(random, 30_000).await;
+        self.take_payment(random, order).await
+    }
+
+    async fn take_payment(&self, random: &mut StdRng, order: OrderId) -> Option<()> {
+        let _turn = self.at_till.lock().await;
+        // The demonstration keeps its data, so it may find a receipt or a shift of another day.
+        self.key(TillCommand::Cancel).await;
+        if self.till.views.borrow().shift_expired {
+            self.key(TillCommand::CloseShift { counted: None }).await;
+        }
+        if self.till.show.ask(till::ShowTill).await.ok()?.shift.is_none() {
+            let (operator, pin) = (self.operator.0.clone(), self.operator.2.to_owned());
+            self.key(TillCommand::OpenShift { operator, pin, float: FLOAT }).await;
+        }
+        for _ in 0..RECEIPTS_MAX {
+            let data = bill::code(self.order(order)?.checks[0].id);
+            if let Some(amount) = self.key(TillCommand::Scan { data, quantity: None }).await.and_then(|reply| reply.due)
+            {
+                let tender = if random.random_ratio(1, 3) { TenderKind::Cash } else { TenderKind::Card };
+                self.key(TillCommand::Pay { tender, amount, number: None }).await;
+            }
+            self.pause(random, 4_000).await;
+        }
+        None
+    }
+}

@@ -1,0 +1,188 @@
+//! The keys within an order. A number that is typed before a key is its argument: portions, a seat, a course.
+
+use crossterm::event::KeyCode;
+use messages::v1::kitchen::OrderKind;
+use restaurant::command::Command;
+use restaurant::menu::{Choice, Dish};
+use restaurant::order::{Check, Order, Row};
+use restaurant::refusal::Refusal;
+use restaurant::setup::COURSE_MAX;
+use restaurant::view::View;
+
+use super::dialogs::Dialog;
+use super::picker::{Picker, Wish};
+use super::{Effect, Then, Waiter, moved};
+
+/// What is typed for a dish: `2*soup!no salt`, or `0.5*soup` for half a portion.
+pub(super) struct Typed<'a> {
+    /// `None` if it is no number of portions.
+    portions: Option<(u32, bool)>,
+    name: &'a str,
+    note: &'a str,
+}
+
+impl Typed<'_> {
+    fn read(text: &str) -> Typed<'_> {
+        let (dish, note) = text.split_once('!').unwrap_or((text, ""));
+        let (portions, name) = dish.split_once('*').unwrap_or(("1", dish));
+        let is_half = ["0.5", "0,5", ".5", ",5", "1/2"].contains(&portions.trim());
+        let portions = if is_half { Some((1, true)) } else { portions.trim().parse().ok().map(|count| (count, false)) };
+        Typed { portions, name: name.trim(), note: note.trim() }
+    }
+}
+
+pub(super) fn rows(order: &Order) -> Vec<(&Check, Row<'_>)> {
+    order.checks.iter().flat_map(|check| check.rows().into_iter().map(move |row| (check, row))).collect()
+}
+
+impl Waiter {
+    /// The dishes that fit what is typed.
+    pub(super) fn dishes<'a>(&self, view: &'a View) -> Vec<&'a Dish> {
+        view.menu.search(Typed::read(self.entry.as_str()).name)
+    }
+
+    /// The dish that Enter would add.
+    pub(super) fn dish_at(&self) -> Option<usize> {
+        self.dish.or((!Typed::read(self.entry.as_str()).name.is_empty()).then_some(0))
+    }
+
+    pub(super) fn row_at(&self, count: usize) -> Option<usize> {
+        Some(self.row.unwrap_or(usize::MAX).min(count.checked_sub(1)?))
+    }
+
+    pub(super) fn selected<'a>(&self, order: &'a Order) -> Option<(&'a Check, Row<'a>)> {
+        let mut rows = rows(order);
+        Some(rows.swap_remove(self.row_at(rows.len())?))
+    }
+
+    /// That of the selected row.
+    pub(super) fn check<'a>(&self, order: &'a Order) -> &'a Check {
+        self.selected(order).map_or(&order.checks[0], |(check, _)| check)
+    }
+
+    /// Each open check keeps its lines in the order in which they came, so the newest is in the row that grew.
+    pub(super) fn select_newest(&mut self, view: &View) {
+        let Some(order) = self.shown(view) else { return };
+        let newest = order.lines().map(|line| line.id).max();
+        self.row =
+            rows(order).iter().position(|(_, row)| row.pick(u32::MAX).iter().any(|(line, _)| Some(*line) == newest));
+    }
+
+    /// Takes the entry if it is a number.
+    pub(super) fn number<T: std::str::FromStr>(&mut self) -> Option<T> {
+        self.entry.as_str().parse().ok().inspect(|_| self.entry.clear())
+    }
+
+    pub(super) fn key_in_order(&mut self, view: &View, code: KeyCode) -> Option<Effect> {
+        let order = self.shown(view);
+        let is_number = self.entry.as_str().chars().all(|c| c.is_ascii_digit());
+        match code {
+            KeyCode::Enter => return self.choose_dish(view),
+            KeyCode::Right | KeyCode::Tab if self.dish.is_none() => self.dish = Some(0),
+            KeyCode::Left | KeyCode::Tab => self.dish = None,
+            KeyCode::Esc => {
+                self.show(None);
+                self.wants_list = true;
+                return order
+                    .filter(|order| order.lines().next().is_none())
+                    .map(|it| Effect::Run(Command::Close { order: it.head.id }));
+            }
+            KeyCode::F(4) => {
+                let guests = order.map_or(1, |order| order.head.guests);
+                self.seat = self.number().unwrap_or(if self.seat < guests { self.seat + 1 } else { 0 });
+            }
+            KeyCode::F(5) => {
+                let next = self.course.map_or(1, |course| course + 1);
+                self.course = self.number().or((next <= 3).then_some(next)).filter(|it| (1..=COURSE_MAX).contains(it));
+            }
+            KeyCode::F(8) => return self.offer_more(view),
+            KeyCode::F(_) | KeyCode::Delete => return self.act(view, order?, code),
+            KeyCode::Char('+' | '*') if self.entry.is_empty() => return self.act(view, order?, code),
+            KeyCode::Char('-') if is_number => return self.act(view, order?, code),
+            KeyCode::Char(_) | KeyCode::Backspace => {
+                // Another list follows, unless only the portions or the note change.
+                let name = Typed::read(self.entry.as_str()).name.to_owned();
+                let rung = self.edit(code);
+                self.dish
+                    .take_if(|_| Typed::read(self.entry.as_str()).name != name && !self.entry.as_str().ends_with('*'));
+                return rung;
+            }
+            code => match self.dish_at() {
+                Some(at) => self.dish = moved(at, self.dishes(view).len(), code).or(self.dish),
+                None => {
+                    let count = rows(order?).len();
+                    self.row = moved(self.row_at(count)?, count, code).or(self.row);
+                }
+            },
+        }
+        None
+    }
+
+    /// The keys that need an order.
+    fn act(&mut self, view: &View, order: &Order, code: KeyCode) -> Option<Effect> {
+        let (id, check) = (order.head.id, self.check(order));
+        let command = match code {
+            KeyCode::Char('+') | KeyCode::F(12) => return Some(Effect::Pay(check.id)),
+            KeyCode::Char('*') => Command::Repeat { line: self.selected(order)?.1.line().id, count: 1 },
+            KeyCode::Char('-') | KeyCode::Delete => {
+                let row = self.selected(order)?.1;
+                let picks = row.pick(self.number().unwrap_or(1));
+                if check.is_locked() {
+                    return self.refused(&Refusal::Locked);
+                }
+                if row.line().sent > 0 {
+                    return self.offer_void(&row, picks);
+                }
+                Command::Void { picks, reason: String::new(), is_wasted: false }
+            }
+            KeyCode::F(2) if order.lines().any(|line| line.sent < line.count && line.course <= order.fired) => {
+                Command::Send { order: id }
+            }
+            KeyCode::F(2) => {
+                return self.refuse(self.words().say(if order.held().is_some() {
+                    "only-held"
+                } else {
+                    "nothing-to-send"
+                }));
+            }
+            KeyCode::F(3) => Command::Fire { order: id },
+            KeyCode::F(6) => return self.offer_split(view, order),
+            KeyCode::F(7) => {
+                Command::PreBill { check: check.id, parts: check.parts.len().max(1).try_into().ok()?, print: None }
+            }
+            _ => return None,
+        };
+        Some(Effect::Run(command))
+    }
+
+    fn choose_dish(&mut self, view: &View) -> Option<Effect> {
+        let (at, dishes, typed) = (self.dish_at()?, self.dishes(view), self.entry.take());
+        let Typed { portions, name, note } = Typed::read(&typed);
+        // While the menu is browsed, the selection stays for the next dish.
+        self.dish.take_if(|_| !name.is_empty());
+        let Some(dish) = dishes.get(at) else { return self.refused(&Refusal::NotOnMenu(name.to_owned())) };
+        let Some((count, is_half)) = portions else { return self.refused(&Refusal::BadNumber(999)) };
+        if let Some(stock) = view.floor.counts.stop_list.get(&dish.code).filter(|stock| stock.left < count) {
+            return self.refused(&Refusal::Stopped(dish.name.clone(), stock.left));
+        }
+        let choice = Choice { dish: dish.code.clone(), is_half, modifiers: Vec::new(), note: note.to_owned() };
+        self.go_on(view, Picker::new(Wish { choice, count }, dish))
+    }
+
+    /// Asks for the next group of modifiers, or adds the dish once all are chosen.
+    pub(super) fn go_on(&mut self, view: &View, mut picker: Picker) -> Option<Effect> {
+        match picker.finish(&view.menu) {
+            Some(wish) => self.add(view, wish),
+            None => self.open(Dialog::Pick(picker)),
+        }
+    }
+
+    pub(super) fn add(&mut self, view: &View, wish: Wish) -> Option<Effect> {
+        let Some(order) = self.shown(view) else {
+            return self.open_order(OrderKind::Counter, None, 1, Then::Add(wish));
+        };
+        let Wish { choice, count } = wish;
+        let (order, check) = (order.head.id, Some(self.check(order).id));
+        Some(Effect::Run(Command::Add { order, check, choice, count, seat: self.seat, course: self.course }))
+    }
+}
