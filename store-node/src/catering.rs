@@ -15,7 +15,7 @@ use messages::v1::licence::Product;
 use migrations::database::Database;
 use migrations::{PrintMigrator, RestaurantMigrator};
 use print::remote;
-use print::tree::Place;
+use print::tree::{Place, PrintServer};
 use program::feature::{Grown, Host};
 use restaurant::desk::OwnPrinting;
 use restaurant::server::PrintLine;
@@ -34,7 +34,7 @@ pub struct Catering {
     pub orders: Database,
     pub queue: Database,
     /// The print server within a store server, once it has its place in the tree.
-    spooler: Arc<OnceLock<ActorRef<Deliver>>>,
+    print_server: Arc<OnceLock<PrintServer>>,
 }
 
 impl Catering {
@@ -48,7 +48,7 @@ impl Catering {
         let queue = Database::open_sqlite::<PrintMigrator>(&folder.join(print::FILE)).await;
         let (orders, queue) =
             (orders.with_context(|| failed(restaurant::FILE))?, queue.with_context(|| failed(print::FILE))?);
-        Ok(Some(Catering { orders, queue, spooler: Arc::default() }))
+        Ok(Some(Catering { orders, queue, print_server: Arc::default() }))
     }
 
     /// Adds a till's own print queue and its desk. `server` is the till's uplink.
@@ -72,32 +72,27 @@ pub(crate) fn participant(desk: &TillDesk, language: Language) -> ParticipantFac
     Arc::new(move || Box::new(checks::Checks { desk: desk.clone(), language }))
 }
 
-/// The settings of the print server, if it runs on another machine.
-fn elsewhere(host: &Host) -> Option<remote::Settings> {
-    host.sections.get::<remote::Settings>().filter(|settings| settings.server.is_some()).cloned()
-}
-
+/// Also grows the print server, unless that runs on another machine: it must start first and stop last.
 pub(crate) fn restaurant(host: &mut Host, ground: &Ground) -> Grown {
-    let Some(Catering { orders, spooler, .. }) = ground.catering.clone() else { return Ok(None) };
-    let remote = elsewhere(host);
-    let is_remote = remote.is_some();
-    let line: PrintLine = Arc::new(move |deliver| {
-        let (remote, spooler) = (remote.clone(), spooler.get().cloned());
-        async move {
-            match (remote, spooler) {
-                (Some(remote), _) => remote.deliver(deliver).await,
-                (None, Some(spooler)) => spooler.ask(deliver).await.map_err(|error| error.to_string())?,
-                (None, None) => Err("this node has no print server".to_owned()),
-            }
+    let Some(Catering { orders, queue, print_server }) = ground.catering.clone() else { return Ok(None) };
+    let remote = host.sections.get::<remote::Settings>().filter(|settings| settings.server.is_some()).cloned();
+    let line: PrintLine = match remote {
+        Some(remote) => Arc::new(move |deliver| {
+            let remote = remote.clone();
+            async move { remote.deliver(deliver).await }.boxed()
+        }),
+        None => {
+            let grow = || print::tree::grow(&mut host.tree, queue, &host.clock, Place::Server);
+            let spooler: ActorRef<Deliver> = print_server.get_or_init(grow).spooler.reference();
+            Arc::new(move |deliver| {
+                let spooler = spooler.clone();
+                async move { spooler.ask(deliver).await.map_err(|error| error.to_string())? }.boxed()
+            })
         }
-        .boxed()
-    });
-    Ok(Some(restaurant::pages::pages(restaurant::tree::grow(host, orders, line), is_remote)))
+    };
+    Ok(Some(restaurant::pages::pages(restaurant::tree::grow(host, orders, line), print_server.get().is_none())))
 }
 
-pub(crate) fn printing(host: &mut Host, ground: &Ground) -> Grown {
-    let Some(catering) = ground.catering.as_ref().filter(|_| elsewhere(host).is_none()) else { return Ok(None) };
-    let server = print::tree::grow(&mut host.tree, catering.queue.clone(), &host.clock, Place::Server);
-    catering.spooler.get_or_init(|| server.spooler.reference());
-    Ok(Some(print::pages::pages(server)))
+pub(crate) fn printing(_: &mut Host, ground: &Ground) -> Grown {
+    Ok(ground.catering.as_ref().and_then(|it| it.print_server.get()).cloned().map(print::pages::pages))
 }

@@ -298,12 +298,13 @@ fn welcome(
             third_party.folder.display()
         )
     });
-    let (at_work, store_pages) = match invitation.product {
+    let (at_work, store_pages, hint) = match invitation.product {
         Product::Store => (
             ", with shoppers at every till",
             format!("  A store          http://{door}/        its prices, scales and labels; the same user"),
+            format!("F4 {} is a customer", customers::card(1)),
         ),
-        Product::Service => ("", cafe::pages(door)),
+        Product::Service => ("", cafe::pages(door), "tables 21 to 26 are yours".to_owned()),
     };
     let until = match runs_for {
         Some(runs_for) => format!("It stops by itself in {} s.", runs_for.as_secs()),
@@ -318,13 +319,12 @@ OpenStore is running: {size}{at_work}.
   Operations       http://{hq}/ops     of the head office
                    http://{door}/ops     of store {}
   Operator's token {}
-  Your own till    cargo till          in another terminal; operator 1, PIN 1111; F4 {} is a customer
+  Your own till    cargo till          in another terminal; operator 1, PIN 1111; {hint}
   Databases        {}
 
 {until}",
         invitation.store,
         invitation.ops_token,
-        customers::card(1),
         invitation.data.display(),
     );
     Ok(())

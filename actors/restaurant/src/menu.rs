@@ -135,7 +135,9 @@ impl Menu {
         let rank = |dish: &Dish| {
             let (name, section) = (search_form(&dish.name), search_form(dish.section.as_deref().unwrap_or_default()));
             let has_words = wanted.split(' ').all(|word| name.contains(word) || section.contains(word));
-            [dish.code.0.to_lowercase() == wanted, name == wanted, name.starts_with(&wanted), has_words]
+            // "tea" means the tea before the steak.
+            let begins_words = wanted.split(' ').all(|word| name.split(' ').any(|it| it.starts_with(word)));
+            [dish.code.0.to_lowercase() == wanted, name == wanted, name.starts_with(&wanted), begins_words, has_words]
                 .iter()
                 .position(|is| *is)
         };
@@ -152,7 +154,7 @@ impl Menu {
     pub fn portion(&self, dish: &Dish, choice: &Choice) -> Result<Portion, Refusal> {
         let (name, price) = match dish.half_percent {
             _ if !choice.is_half => (dish.name.clone(), dish.price),
-            Some(percent) => (format!("1/2 {}", dish.name), share_of(dish.price, percent * 100)),
+            Some(percent) => (format!("{} 1/2", dish.name), share_of(dish.price, percent * 100)),
             None => return Err(Refusal::NoHalves(dish.name.clone())),
         };
         let mut portion = Portion {

@@ -8,7 +8,9 @@ use actix_web::{Error, HttpMessage, HttpRequest, web};
 
 use crate::doors::{Doors, Visitor, bearer};
 use crate::refusal::Refusal;
-use crate::rights::Right;
+use crate::rights::{Right, Role};
+use crate::sheet::seen_at;
+use crate::site::Site;
 
 /// The visitor, if they have the right. The route's guard may have authenticated them already.
 pub(crate) async fn visitor(request: &HttpRequest, right: Right) -> Result<Visitor, Refusal> {
@@ -47,8 +49,18 @@ pub async fn needs<Body: MessageBody>(
             request.extensions_mut().insert(visitor);
             Ok(next.call(request).await?.map_into_left_body())
         }
-        Err(refusal) => Ok(turned_away(request, refusal)),
+        Err(refusal) => Ok(match own_first_page(request.request()).await {
+            Some(page) => request.into_response(seen_at(page)).map_into_right_body(),
+            None => turned_away(request, refusal),
+        }),
     }
+}
+
+/// A waiter who types the store's address, or signs in there, may not see its first page.
+async fn own_first_page(request: &HttpRequest) -> Option<&'static str> {
+    let site = request.app_data::<web::Data<Site>>().filter(|_| request.path() == "/")?;
+    let visitor = request.app_data::<web::Data<Doors>>()?.visitor(request).await.ok()??;
+    site.menu(&visitor).first().map(|(page, _)| *page).filter(|_| visitor.role == Role::Waiter)
 }
 
 /// For the whole server: changes come only from this site's own pages, or from a machine with a token (WB-3).

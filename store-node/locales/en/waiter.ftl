@@ -58,6 +58,7 @@ nothing-to-send = Everything has been sent.
 only-held = The rest is held: F3 fires the next course.
 
 ## Lists and questions
+void-title = Void
 void-mind = The guest changed their mind
 void-mistake = Entered by mistake
 void-slow = It took too long
@@ -69,6 +70,7 @@ split-parts = Split the check into equal parts
 split-table = Move it to another table
 split-join = Join the open checks
 split-to = Move it to check { $number }
+more-title = More
 more-tip-cash = Tip in cash
 more-tip-card = Tip by card
 more-guests = Number of guests
@@ -82,6 +84,7 @@ more-reopen = Reopen the check after its pre-bill
 more-adopt = Make it my order
 more-take-over = Take it over from another till
 service-refused = The guest refused it
+tickets-title = Kitchen tickets
 tickets-none = The kitchen has every ticket.
 ticket-print = Print it
 ticket-discard = Discard it: the kitchen knows

@@ -58,6 +58,7 @@ nothing-to-send = Всё уже отправлено.
 only-held = Остальное ждёт подачи: F3 подаёт следующий курс.
 
 ## Lists and questions
+void-title = Отменить
 void-mind = Гость передумал
 void-mistake = Пробито по ошибке
 void-slow = Слишком долго
@@ -69,6 +70,7 @@ split-parts = Разделить счёт поровну
 split-table = Перенести на другой стол
 split-join = Объединить открытые счета
 split-to = Перенести в счёт { $number }
+more-title = Ещё
 more-tip-cash = Чаевые наличными
 more-tip-card = Чаевые картой
 more-guests = Число гостей
@@ -82,6 +84,7 @@ more-reopen = Отменить пречек
 more-adopt = Сделать заказ своим
 more-take-over = Забрать с другой кассы
 service-refused = Гость отказался
+tickets-title = Марки для кухни
 tickets-none = Все марки на кухне.
 ticket-print = Напечатать
 ticket-discard = Отбросить: кухня знает

@@ -58,6 +58,7 @@ nothing-to-send = Усе вже надіслано.
 only-held = Решта чекає подачі: F3 подає наступний курс.
 
 ## Lists and questions
+void-title = Скасувати
 void-mind = Гість передумав
 void-mistake = Пробито помилково
 void-slow = Надто довго
@@ -69,6 +70,7 @@ split-parts = Розділити рахунок порівну
 split-table = Перенести на інший стіл
 split-join = Об’єднати відкриті рахунки
 split-to = Перенести в рахунок { $number }
+more-title = Ще
 more-tip-cash = Чайові готівкою
 more-tip-card = Чайові карткою
 more-guests = Кількість гостей
@@ -82,6 +84,7 @@ more-reopen = Скасувати пречек
 more-adopt = Зробити замовлення своїм
 more-take-over = Забрати з іншої каси
 service-refused = Гість відмовився
+tickets-title = Марки для кухні
 tickets-none = Усі марки на кухні.
 ticket-print = Надрукувати
 ticket-discard = Відкинути: кухня знає

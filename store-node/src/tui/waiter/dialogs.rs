@@ -90,7 +90,7 @@ impl Waiter {
         let void = |(key, is_wasted)| {
             (key, run(Command::Void { picks: picks.clone(), reason: self.words().say(key), is_wasted }))
         };
-        let title = format!("{} {count} × {}", self.words().say("key-void"), row.line().portion.name);
+        let title = format!("{} {count} × {}", self.words().say("void-title"), row.line().portion.name);
         self.open(Dialog::List(self.list(title, reasons.map(void).into())))
     }
 
@@ -153,7 +153,7 @@ impl Waiter {
             return self.open(Dialog::Ask(Question::Left(dish.code.clone(), dish.name.clone())));
         }
         self.entry.clear();
-        self.open(Dialog::List(self.list(self.words().say("key-more"), rows)))
+        self.open(Dialog::List(self.list(self.words().say("more-title"), rows)))
     }
 
     pub(super) fn list_tickets(&mut self, view: &View) -> Option<Effect> {
@@ -171,7 +171,7 @@ impl Waiter {
         let rows: Vec<_> = rows.collect();
         let note = if rows.is_empty() { self.words().say("tickets-none") } else { String::new() };
         let note = std::iter::once(note).chain(self.troubles(view)).collect::<Vec<_>>().join(" ");
-        self.open(Dialog::List(List { title: self.words().say("key-kitchen"), note, rows, at: 0 }))
+        self.open(Dialog::List(List { title: self.words().say("tickets-title"), note, rows, at: 0 }))
     }
 
     /// `dialog` is closed unless it is opened again.

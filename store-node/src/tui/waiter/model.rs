@@ -107,7 +107,7 @@ impl Waiter {
         });
         let unprinted = (flagged > 0).then(|| self.words().with("not-printed", [("count", flagged.into())]));
         let alone = (!view.is_online).then(|| self.words().say("alone"));
-        let banner = unprinted.into_iter().chain(troubles).chain(alone).chain(model.banner.take()).collect::<Vec<_>>();
+        let banner = unprinted.into_iter().chain(alone).chain(troubles).chain(model.banner.take()).collect::<Vec<_>>();
         model.banner = (!banner.is_empty()).then(|| banner.join(" "));
     }
 
