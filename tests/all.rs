@@ -1,6 +1,7 @@
 //! One test binary for every shell of the system.
 
 mod bad_input;
+mod catering;
 mod demo;
 #[allow(dead_code)]
 mod effort;

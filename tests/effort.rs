@@ -3,6 +3,7 @@
 //! `OPENSTORE_TEST_LONG=1` selects the long run. `OPENSTORE_TEST_SEED` is the first seed of all random tests;
 //! `tests/run` derives it from the commit. A failure names its seed.
 
+use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 /// The value of the variable, if it is set and not empty.
@@ -28,4 +29,14 @@ pub(crate) fn first_seed() -> u64 {
 pub(crate) fn some_of<T: Clone>(all: &[T], short: usize) -> Vec<T> {
     let first = usize::try_from(first_seed() % all.len() as u64).unwrap_or_default();
     all.iter().cycle().skip(first).take(share(short.min(all.len()), all.len())).cloned().collect()
+}
+
+/// In the long run, the folder of a set of real data, which is not part of the project.
+pub(crate) fn real_data(name: &str) -> Option<PathBuf> {
+    let shared = setting("OPENSTORE_SHARED").unwrap_or(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared"));
+    let folder = Some(shared.join("data").join(name)).filter(|_| is_long())?;
+    if !folder.is_dir() {
+        eprintln!("THE REAL DATA IS ABSENT ({}): this test checked nothing", folder.display());
+    }
+    folder.is_dir().then_some(folder)
 }

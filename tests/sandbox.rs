@@ -7,6 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use domain::ids::{StoreId, TillId};
+use messages::v1::licence::Product;
 use migrations::scratch;
 use runtime::clock::Clock;
 use serde_json::Value;
@@ -57,7 +58,11 @@ pub(crate) async fn run(data: &Path, script: &str) -> (Summary, Vec<Value>, Runn
     run_on(ChainOptions::new(data.to_owned(), clock), &operations).await
 }
 
-async fn run_on(options: ChainOptions, operations: &[Operation]) -> (Summary, Vec<Value>, Runner) {
+/// With `OPENSTORE_TEST_SERVICE=true` every node runs OpenService, which must change nothing in the core.
+async fn run_on(mut options: ChainOptions, operations: &[Operation]) -> (Summary, Vec<Value>, Runner) {
+    if crate::effort::setting("OPENSTORE_TEST_SERVICE") == Some(true) {
+        options.product = Product::Service;
+    }
     let chain = Chain::start(options).await.expect("the chain starts");
     let mut runner = Runner::new(chain, false);
     let mut out = Vec::new();

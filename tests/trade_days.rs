@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 
 use rand::rngs::StdRng;
@@ -43,7 +43,7 @@ fn days(seed: u64, weather: Weather) {
 /// killed. Only in the long run.
 #[test]
 fn real_receipts_are_reported_to_the_penny_through_a_storm() {
-    let Some(folder) = real_data().filter(|_| effort::is_long()) else { return };
+    let Some(folder) = effort::real_data("online_retail") else { return };
     let script = storm(&real_script(&folder), 3);
     in_system(async {
         let data = tempfile::tempdir().expect("a temporary folder");
@@ -58,18 +58,6 @@ fn real_receipts_are_reported_to_the_penny_through_a_storm() {
         assert_eq!(numbered_without_a_gap(runner.chain()).await, 11_665);
         runner.into_chain().stop().await;
     });
-}
-
-/// The folder of the real data, which is not part of the project.
-fn real_data() -> Option<PathBuf> {
-    let shared = std::env::var_os("OPENSTORE_SHARED").map(PathBuf::from);
-    let shared = shared.unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared"));
-    let folder = shared.join("data/online_retail");
-    if folder.is_dir() {
-        return Some(folder);
-    }
-    eprintln!("THE REAL RECEIPTS ARE ABSENT ({}): this test checked nothing", folder.display());
-    None
 }
 
 fn real_script(folder: &Path) -> Vec<String> {

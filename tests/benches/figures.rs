@@ -6,20 +6,31 @@
 mod backlog;
 #[path = "figures/bare.rs"]
 mod bare;
+#[path = "../catering/cafe.rs"]
+#[allow(dead_code)]
+mod cafe;
 #[path = "figures/catalogue.rs"]
 mod catalogue;
 #[path = "figures/cluster.rs"]
 mod cluster;
 #[path = "figures/counter.rs"]
 mod counter;
+#[path = "figures/kitchen.rs"]
+mod kitchen;
 #[path = "figures/ledger.rs"]
 mod ledger;
+#[path = "../catering/line.rs"]
+#[allow(dead_code)]
+mod line;
 #[path = "../processes/linked_store.rs"]
 #[allow(dead_code)]
 mod linked_store;
 #[path = "../processes/office.rs"]
 #[allow(dead_code)]
 mod office;
+#[path = "../catering/paper.rs"]
+#[allow(dead_code)]
+mod paper;
 #[path = "../processes/program.rs"]
 #[allow(dead_code)]
 mod program;
@@ -45,7 +56,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 8] = ["till", "ledger", "screen", "catalogue", "replay", "backlog", "tap", "cluster"];
+const NAMES: [&str; 9] = ["till", "ledger", "screen", "catalogue", "replay", "backlog", "tap", "kitchen", "cluster"];
 /// How long to wait for a process, or for what is expected of it.
 const PATIENCE: Duration = Duration::from_secs(120);
 
@@ -68,6 +79,7 @@ fn main() {
             "replay" => system.block_on(replay::measure(&mut table)),
             "backlog" => system.block_on(backlog::measure(&mut table)),
             "tap" => system.block_on(tap::measure(&mut table)),
+            "kitchen" => system.block_on(kitchen::measure(&mut table)),
             _ => system.block_on(cluster::measure(&mut table)),
         }
     }

@@ -232,6 +232,11 @@ impl Terminal {
 
     /// The same if operator 1 has another PIN.
     pub(crate) async fn open_shift_with(&mut self, pin: &str) {
+        self.open_shift_to(pin, " SALE ").await;
+    }
+
+    /// The same for a till that then shows another `mode`.
+    pub(crate) async fn open_shift_to(&mut self, pin: &str, mode: &str) {
         self.shows("Open the shift").await;
         self.press("1\r").await;
         let deadline = Instant::now() + PATIENCE;
@@ -239,7 +244,7 @@ impl Terminal {
             // After a refusal the number is still in its field.
             self.press(&format!("{pin}\r")).await;
             self.press("5000\r").await;
-            if self.led_to(" SALE ").await.expect("the till stays") {
+            if self.led_to(mode).await.expect("the till stays") {
                 return;
             }
             assert!(Instant::now() < deadline, "the shift does not open:\n{}", self.screen());

@@ -1,0 +1,139 @@
+//! A restaurant of ten tills and six stations in one process: how long sending an order takes, how many tickets come
+//! out, and what a dead printer costs the others.
+
+use std::cell::RefCell;
+use std::time::{Duration, Instant};
+
+use devices::sim::fault::Fault;
+use futures_util::future::join_all;
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use restaurant::command::Command;
+use runtime::clock::Clock;
+use tokio::time::sleep;
+
+use crate::bare::Bare;
+use crate::cafe::{Cafe, Plan, add, numbered_dishes, until};
+use crate::table::{Table, Times, memory_mb, ms, rate};
+
+const TILLS: u32 = 10;
+const DISHES: u32 = 60;
+const ORDERS_AN_HOUR: u32 = 350;
+/// About what a send stores.
+const COMMIT_BYTES: usize = 3_000;
+
+/// Serves `orders` of three dishes at each till, one in every `period` at a random moment. Returns the times of the sends.
+async fn serve(cafe: &Cafe, orders: u32, period: Duration) -> Times {
+    let (sends, began) = (RefCell::new(Times::default()), tokio::time::Instant::now());
+    join_all((1..=TILLS).map(async |till| {
+        let mut random = StdRng::seed_from_u64((till * orders).into());
+        for nth in 0..orders {
+            tokio::time::sleep_until(began + period * nth + period.mul_f64(random.random())).await;
+            let (order, first) = (cafe.seat(till, "").await, random.random_range(0..DISHES));
+            for dish in first..first + 3 {
+                cafe.run(till, add(order, &(dish % DISHES).to_string(), 1)).await;
+            }
+            let pressed = Instant::now();
+            cafe.run(till, Command::Send { order }).await;
+            sends.borrow_mut().add(pressed.elapsed());
+            cafe.pay(till, order).await;
+        }
+    }))
+    .await;
+    sends.into_inner()
+}
+
+/// Waits for `count` whole tickets, and throws them away.
+async fn collect(cafe: &Cafe, count: u32) {
+    let whole = || cafe.all_paper().iter().filter(|copy| copy.is_whole).count();
+    until("all tickets are printed", async || (whole() == count as usize).then_some(())).await;
+    cafe.printers.values().for_each(|(printer, _)| printer.tear_off());
+}
+
+/// From the press of Send to the whole ticket at `printer`.
+async fn to_paper(cafe: &Cafe, printer: &str, dishes: &[&str]) -> Duration {
+    let order = cafe.seat(1, "").await;
+    for dish in dishes {
+        cafe.run(1, add(order, dish, 1)).await;
+    }
+    cafe.printer(printer).tear_off();
+    let pressed = Instant::now();
+    cafe.run(1, Command::Send { order }).await;
+    while !cafe.paper(printer).iter().any(|copy| copy.is_whole) && pressed.elapsed() < crate::PATIENCE {
+        sleep(Duration::from_millis(1)).await;
+    }
+    pressed.elapsed()
+}
+
+pub(crate) async fn measure(table: &mut Table) {
+    let cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::of(TILLS, numbered_dishes(DISHES, 6)) }).await;
+    let (bare, period) =
+        (Bare::open(&cafe.folder.path().join("bare.sqlite")).await, Duration::from_secs(3_600) / ORDERS_AN_HOUR);
+    for (times, orders) in [(1, 20), (10, 50)] {
+        let (mut commits, count) = (Times::default(), TILLS * orders);
+        let beside = async {
+            for _ in 0..count {
+                sleep(period / times / TILLS).await;
+                commits.add(bare.commits(1, COMMIT_BYTES).await);
+            }
+        };
+        let (mut sends, ()) = tokio::join!(serve(&cafe, orders, period / times), beside);
+        collect(&cafe, 3 * count).await;
+        let [send, commit] = [&mut sends, &mut commits].map(|times| ms(times.per_mille(990)));
+        let what = format!("send, {} orders/h a till", ORDERS_AN_HOUR * times);
+        table.row(&what, format!("p99 {send:.1} ms"), format!("bare commit, p99 {commit:.1} ms"), send / commit);
+        table.note(format!("{count} sends: {}; commits: {}", sends.spread(), commits.spread()));
+    }
+
+    // Without a pause. Each turn is three hours of a fast-food restaurant.
+    let (began, mut memory) = (Instant::now(), Vec::new());
+    for _ in 0..5 {
+        serve(&cafe, 105, Duration::ZERO).await;
+        collect(&cafe, 3 * 1_050).await;
+        memory.push(format!("{:.0}", memory_mb("VmRSS")));
+    }
+    let hourly = rate(5 * 3 * 1_050, began.elapsed()) * 3_600.0;
+    table.row(
+        "tickets, with their receipts",
+        format!("{hourly:.0} an hour"),
+        "a busy kitchen, 2000".to_owned(),
+        hourly / 2_000.0,
+    );
+    table.note(format!("all twelve nodes after each 1,050 orders: {} MB", memory.join(", ")));
+
+    let mut outlets = cafe.outlets();
+    outlets[0].backup = Some("s5".to_owned());
+    cafe.route(outlets).await;
+    let mut times = [Times::default(), Times::default()];
+    for (fault, times) in [Fault::None, Fault::Offline].into_iter().zip(&mut times) {
+        cafe.printer("s0").set_fault(fault);
+        for _ in 0..20 {
+            times.add(to_paper(&cafe, "s1", &["0", "1"]).await);
+            sleep(Duration::from_millis(100)).await;
+        }
+    }
+    let [well, dead] = times.each_mut().map(|times| ms(times.median()));
+    table.row(
+        "send to paper, a printer dead",
+        format!("{dead:.1} ms"),
+        format!("with all printers well, {well:.1} ms"),
+        dead / well,
+    );
+    let is_well = |view: &restaurant::view::View| view.kitchen.board.troubles.is_empty();
+    cafe.sees(1, "the alarm", |view| !is_well(view)).await;
+    cafe.printer("s0").set_fault(Fault::None);
+    cafe.sees(1, "its end", is_well).await;
+    sleep(Duration::from_secs(2)).await;
+    cafe.printer("s0").set_fault(Fault::Offline);
+    let died = Instant::now();
+    let alarm = async {
+        cafe.sees(1, "the alarm", |view| !is_well(view)).await;
+        died.elapsed()
+    };
+    let (backup, alarm) = tokio::join!(to_paper(&cafe, "s5", &["0"]), alarm);
+    table.note(format!(
+        "a printer falls silent: alarm at the till after {alarm:.1?}, its backup prints after {backup:.1?}"
+    ));
+    bare.close().await;
+    cafe.close().await;
+}

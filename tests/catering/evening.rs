@@ -1,0 +1,129 @@
+//! A waiter's evening at a till in a real terminal.
+
+use devices::sim::fault::Fault;
+use domain::ids::OperatorNumber;
+use link::settings::LinkSettings;
+use messages::v1::catalogue::Role;
+use restaurant::reports::Report;
+use runtime::clock::Clock;
+use store_node::nodes;
+use web::ops::OpsToken;
+
+use super::cafe::*;
+use super::paper::listed;
+use crate::processes::program::free_port;
+use crate::processes::terminal::{CASH, ESC, F2, F6, F7, F8, Terminal, UP};
+use crate::sandbox::in_system;
+
+const F3: &str = "\x1bOR";
+const F4: &str = "\x1bOS";
+const F10: &str = "\x1b[21~";
+
+async fn serve(cafe: &Cafe, address: &str) {
+    let server = cafe.chain.store(&cafe.store).expect("the store runs");
+    nodes::serve_store(address, &LinkSettings::default(), server, OpsToken::random(), false).await.expect("it listens");
+}
+
+/// Types a line by hand and waits for what it leads to.
+async fn enter(till: &mut Terminal, line: &str, leads_to: &str) {
+    till.key_in(&format!("{line}\r")).await;
+    till.shows(leads_to).await;
+}
+
+async fn seat(till: &mut Terminal, table: &str) {
+    enter(till, table, "Guests at table").await;
+    till.read().await;
+    enter(till, "2", "guests: 2").await;
+}
+
+async fn pay(till: &mut Terminal, receipt: u64, total: &str) {
+    till.read().await;
+    till.pay(CASH).await;
+    till.closed(receipt).await;
+    till.shows(&format!("total {total}")).await;
+    till.back_to("F1 help Esc back").await;
+}
+
+#[test]
+fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
+    in_system(async {
+        let mut cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;
+        let (number, name) = (OperatorNumber("1".to_owned()), "Anna".to_owned());
+        cafe.chain.put_operator(number, name, "1111".to_owned(), Role::SeniorCashier, None).await.expect("an operator");
+        let (address, file) = (format!("127.0.0.1:{}", free_port()), cafe.folder.path().join("till.toml"));
+        serve(&cafe, &address).await;
+        let settings = format!(
+            "roles = [\"till\"]\nproduct = \"service\"\nstore = \"S1\"\ndata = {:?}\nlisten = \"\"\nballast_mib = 0\n\
+             [till]\nnumber = 1\nserver = \"ws://{address}/link\"\ntoken = \"chain\"\nfiscal = \"memory\"\n",
+            cafe.folder.path().join("counter"),
+        );
+        std::fs::write(&file, settings).expect("a file can be written");
+        let mut till = Terminal::open(&file);
+        till.open_shift_to("1111", " ORDERS ").await;
+        till.shows("21 22 23").await;
+
+        seat(&mut till, "5").await;
+        till.press(F4).await;
+        enter(&mut till, "2*bors", "+ 2 Borscht s1 780.00").await;
+        till.press(F4).await;
+        enter(&mut till, "tea!no sugar", "+ 1 Black tea s2 180.00").await;
+        enter(&mut till, "rib", "Doneness: choose 1").await;
+        till.answer("Doneness: choose 1", "2").await;
+        till.answer("Side: 0 to 1", "1").await;
+        till.shows("‖ 1 Ribeye steak s2 c2 2,040.00").await;
+
+        cafe.printer("bar").set_fault(Fault::PaperOut);
+        till.press(F2).await;
+        for text in ["● 2 Borscht", "! 1 Black tea", "Not printed: 1 (F10). bar: out of paper."] {
+            till.shows(text).await;
+        }
+        till.press(F10).await;
+        till.answer("bar, Table 5: not printed", ESC).await;
+        cafe.printer("bar").set_fault(Fault::None);
+        till.shows("● 1 Black tea").await;
+        till.press(F3).await;
+        till.shows("● 1 Ribeye steak").await;
+        for key in [UP, UP, "-"] {
+            till.press(key).await;
+        }
+        till.answer("Void 1 × Borscht", "1").await;
+        till.shows("● 1 Borscht").await;
+        till.press(F6).await;
+        till.answer("Split the check by seat", "2").await;
+        till.shows("Check 2 2,442.00").await;
+        till.press(F7).await;
+        till.shows("billed").await;
+        pay(&mut till, 1, "429.00").await;
+        till.press(F8).await;
+        till.answer("The guest refuses the service charge", "6").await;
+        till.shows("TOTAL 2,220.00").await;
+        cafe.printed(5).await;
+        till.back_to(" ORDERS ").await;
+
+        cafe.chain.kill_store(&cafe.store).await.expect("it dies");
+        till.shows("No server: this till works alone.").await;
+        seat(&mut till, "6").await;
+        enter(&mut till, "0.5*caesar", "+ 1 Caesar salad 1/2 294.00").await;
+        till.press(F2).await;
+        till.shows("● 1 Caesar salad 1/2").await;
+        till.back_to(" ORDERS ").await;
+        enter(&mut till, "5", "TOTAL 2,220.00").await;
+        till.read().await;
+        till.pay(CASH).await;
+        till.closed(2).await;
+
+        cafe.chain.crash_store(&cafe.store).await.expect("it starts again");
+        serve(&cafe, &address).await;
+        cafe.sees(0, "only table 6", |view| {
+            Vec::from_iter(view.floor.orders.values().map(|it| it.head.place())) == ["6"]
+        })
+        .await;
+        cafe.printed(6).await;
+        assert_eq!(listed(&cafe.all_paper()), "Black tea 1, Borscht 1, Caesar salad 1/2 1, Fries 1, Ribeye steak 1");
+        let anna = &cafe.report(Report::Waiter).await[0];
+        assert_eq!(["waiter", "sales", "service"].map(|column| &anna[column]), ["Anna", "2610.00", "39.00"]);
+        till.back_to(" ORDERS ").await;
+        till.leave().await;
+        cafe.close().await;
+    });
+}

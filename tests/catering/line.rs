@@ -1,0 +1,80 @@
+//! Bad Wi-Fi between the tills and the restaurant server: requests are delayed, doubled, lost, or arrive late.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use futures_util::future::BoxFuture;
+use link::apply::Peer;
+use link::requests::{Answer, ORDERS};
+use program::feature::Feature;
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use store_node::tree::Ground;
+use tokio::time::sleep;
+
+/// A second copy arrives up to this much later, behind newer requests.
+const LATE_MS_MAX: u64 = 400;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Faults {
+    pub(crate) delay: Duration,
+    pub(crate) doubled_percent: u32,
+    /// The till gets no answer: the request never arrives, arrives late, or was carried out.
+    pub(crate) unanswered_percent: u32,
+}
+
+/// Clones are the same line.
+#[derive(Clone)]
+pub(crate) struct Line(Arc<Mutex<(Faults, StdRng)>>);
+
+impl Line {
+    pub(crate) fn new() -> Line {
+        Line(Arc::new(Mutex::new((Faults::default(), StdRng::seed_from_u64(0)))))
+    }
+
+    pub(crate) fn set(&self, faults: Faults, seed: u64) {
+        *self.0.lock().expect("no panic") = (faults, StdRng::seed_from_u64(seed));
+    }
+}
+
+/// The features of a store server, behind the [`Line`] among its sections.
+pub(crate) fn features() -> Vec<Feature<Ground>> {
+    let spoil = Feature::new(|host, _| {
+        let line = host.sections.get::<Line>().expect("the line is among the sections").clone();
+        host.answer = Arc::new(Spoiled { line, server: host.answer.clone() });
+        Ok(None)
+    });
+    store_node::features::all().into_iter().chain([spoil]).collect()
+}
+
+struct Spoiled {
+    line: Line,
+    server: Arc<dyn Answer>,
+}
+
+impl Answer for Spoiled {
+    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        if type_id != ORDERS {
+            return self.server.answer(from, type_id, body);
+        }
+        let (faults, random) = &mut *self.line.0.lock().expect("no panic");
+        let is_answered = !random.random_ratio(faults.unanswered_percent, 100);
+        let arrives = is_answered || random.random_bool(0.5);
+        if random.random_ratio(if arrives { faults.doubled_percent } else { 50 }, 100) {
+            let late = faults.delay + Duration::from_millis(random.random_range(0..LATE_MS_MAX));
+            let (server, from, body) = (self.server.clone(), from.clone(), body.clone());
+            tokio::spawn(async move {
+                sleep(late).await;
+                server.answer(&from, type_id, body).await
+            });
+        }
+        let delay = faults.delay;
+        Box::pin(async move {
+            if !delay.is_zero() {
+                sleep(delay).await;
+            }
+            let answer = if arrives { Some(self.server.answer(from, type_id, body).await) } else { None };
+            answer.filter(|_| is_answered).unwrap_or(Err("lost".to_owned()))
+        })
+    }
+}
