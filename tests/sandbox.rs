@@ -55,14 +55,17 @@ pub(crate) fn parse(script: &str) -> Vec<Operation> {
 pub(crate) async fn run(data: &Path, script: &str) -> (Summary, Vec<Value>, Runner) {
     let operations = parse(script);
     let clock = Clock::by_hand(operations.first().map(|operation| operation.at).unwrap_or_default());
-    run_on(ChainOptions::new(data.to_owned(), clock), &operations).await
+    run_on(options(data, clock), &operations).await
 }
 
 /// With `OPENSTORE_TEST_SERVICE=true` every node runs OpenService, which must change nothing in the core.
-async fn run_on(mut options: ChainOptions, operations: &[Operation]) -> (Summary, Vec<Value>, Runner) {
-    if crate::effort::setting("OPENSTORE_TEST_SERVICE") == Some(true) {
-        options.product = Product::Service;
-    }
+pub(crate) fn options(data: &Path, clock: Clock) -> ChainOptions {
+    let is_service = crate::effort::setting("OPENSTORE_TEST_SERVICE") == Some(true);
+    let product = if is_service { Product::Service } else { Product::Store };
+    ChainOptions { product, ..ChainOptions::new(data.to_owned(), clock) }
+}
+
+async fn run_on(options: ChainOptions, operations: &[Operation]) -> (Summary, Vec<Value>, Runner) {
     let chain = Chain::start(options).await.expect("the chain starts");
     let mut runner = Runner::new(chain, false);
     let mut out = Vec::new();
@@ -85,7 +88,7 @@ pub(crate) fn check_on_postgres(script: &str) {
     in_system(async {
         let data = tempfile::tempdir().expect("a temporary folder");
         let clock = Clock::by_hand(operations.first().map(|operation| operation.at).unwrap_or_default());
-        let mut options = ChainOptions::new(data.path().to_owned(), clock);
+        let mut options = options(data.path(), clock);
         for node in ["hq", "S1"] {
             let address = scratch::address(data.path(), node).await.expect("the address of a server");
             options.databases.insert(node.to_owned(), address);

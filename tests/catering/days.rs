@@ -119,8 +119,10 @@ fn real_orders_are_cooked_once_and_reported_to_the_penny() {
                 for till in 1..=3 {
                     let counted = Some(Money::ZERO.into());
                     cafe.key(till, TillCommand::CloseShift { counted }).await.expect("the shift closes");
-                    cafe.open_shift(till).await;
                 }
+                // While the store knows of an open shift, a new one joins its business day.
+                cafe.chain.settle(PATIENCE).await.expect("the store learns of it");
+                join_all((1..=3).map(|till| cafe.open_shift(till))).await;
             }
             cafe.chain.clock().set(at.and_utc().fixed_offset());
             let tickets = cafe.all_paper().len() + stations(basket);

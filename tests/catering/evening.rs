@@ -4,6 +4,7 @@ use devices::sim::fault::Fault;
 use domain::ids::OperatorNumber;
 use link::settings::LinkSettings;
 use messages::v1::catalogue::Role;
+use restaurant::command::Request;
 use restaurant::reports::Report;
 use runtime::clock::Clock;
 use store_node::nodes;
@@ -12,7 +13,7 @@ use web::ops::OpsToken;
 use super::cafe::*;
 use super::paper::listed;
 use crate::processes::program::free_port;
-use crate::processes::terminal::{CASH, ESC, F2, F6, F7, F8, Terminal, UP};
+use crate::processes::terminal::{CASH, ESC, F2, F6, F7, F8, MILK, Terminal, UP};
 use crate::sandbox::in_system;
 
 const F3: &str = "\x1bOR";
@@ -22,6 +23,24 @@ const F10: &str = "\x1b[21~";
 async fn serve(cafe: &Cafe, address: &str) {
     let server = cafe.chain.store(&cafe.store).expect("the store runs");
     nodes::serve_store(address, &LinkSettings::default(), server, OpsToken::random(), false).await.expect("it listens");
+}
+
+/// With Anna's shift open. Olga, number 9, is her supervisor.
+async fn terminal(cafe: &Cafe, address: &str, role: Role, is_counter: bool) -> Terminal {
+    for (number, name, role) in [("9", "Olga", Role::StoreAdmin), ("1", "Anna", role)] {
+        let (pin, number) = (number.repeat(4), OperatorNumber(number.to_owned()));
+        cafe.chain.put_operator(number, name.to_owned(), pin, role, None).await.expect("an operator");
+    }
+    serve(cafe, address).await;
+    let (file, data) = (cafe.folder.path().join("till.toml"), cafe.folder.path().join("counter"));
+    let settings = format!(
+        "roles = [\"till\"]\nproduct = \"service\"\nstore = \"S1\"\ndata = {data:?}\nlisten = \"\"\nballast_mib = 0\n\
+         [till]\nnumber = 1\nserver = \"ws://{address}/link\"\ntoken = \"chain\"\nfiscal = \"memory\"\ncounter = {is_counter}\n"
+    );
+    std::fs::write(&file, settings).expect("a file can be written");
+    let mut till = Terminal::open(&file);
+    till.open_shift_to("1111", " ORDER").await;
+    till
 }
 
 /// Types a line by hand and waits for what it leads to.
@@ -48,18 +67,8 @@ async fn pay(till: &mut Terminal, receipt: u64, total: &str) {
 fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
     in_system(async {
         let mut cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;
-        let (number, name) = (OperatorNumber("1".to_owned()), "Anna".to_owned());
-        cafe.chain.put_operator(number, name, "1111".to_owned(), Role::SeniorCashier, None).await.expect("an operator");
-        let (address, file) = (format!("127.0.0.1:{}", free_port()), cafe.folder.path().join("till.toml"));
-        serve(&cafe, &address).await;
-        let settings = format!(
-            "roles = [\"till\"]\nproduct = \"service\"\nstore = \"S1\"\ndata = {:?}\nlisten = \"\"\nballast_mib = 0\n\
-             [till]\nnumber = 1\nserver = \"ws://{address}/link\"\ntoken = \"chain\"\nfiscal = \"memory\"\n",
-            cafe.folder.path().join("counter"),
-        );
-        std::fs::write(&file, settings).expect("a file can be written");
-        let mut till = Terminal::open(&file);
-        till.open_shift_to("1111", " ORDERS ").await;
+        let address = format!("127.0.0.1:{}", free_port());
+        let mut till = terminal(&cafe, &address, Role::SeniorCashier, false).await;
         till.shows("21 22 23").await;
 
         seat(&mut till, "5").await;
@@ -123,6 +132,45 @@ fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
         let anna = &cafe.report(Report::Waiter).await[0];
         assert_eq!(["waiter", "sales", "service"].map(|column| &anna[column]), ["Anna", "2610.00", "39.00"]);
         till.back_to(" ORDERS ").await;
+        till.leave().await;
+        cafe.close().await;
+    });
+}
+
+#[test]
+fn at_a_counter_the_first_dish_opens_an_order_and_only_a_supervisor_reopens_its_pre_bill() {
+    in_system(async {
+        let cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;
+        let mut till = terminal(&cafe, &format!("127.0.0.1:{}", free_port()), Role::Cashier, true).await;
+        till.shows("New order").await;
+        enter(&mut till, "espr", "Order 101").await;
+        till.shows("+ 1 Espresso").await;
+        till.press(F7).await;
+        till.shows("billed").await;
+        till.press(F8).await;
+        till.shows("Reopen the check").await;
+        till.scan(MILK).await;
+        till.answer("Reopen the check", "7").await;
+        till.shows("supervisor").await;
+        assert!(cafe.view(0).floor.checks().all(|(_, check)| check.is_locked()));
+        till.read().await;
+        till.key_in("9\r9999\r\r").await;
+        till.hides("billed").await;
+        till.shows("Done.").await;
+
+        // Another line comes from a phone, and the selection stays with the till's own.
+        let order = *cafe.view(0).floor.orders.keys().next().expect("an order");
+        let request = Request { id: uuid::Uuid::max(), ..Request::new("Olga", add(order, WATER, 1)) };
+        assert_eq!(cafe.server().requests.ask(request).await, Ok(Ok(None)));
+        enter(&mut till, "tea", "+ 1 Black tea").await;
+        till.press("*").await;
+        till.shows("+ 2 Black tea").await;
+        till.read().await;
+        till.pay(CASH).await;
+        till.closed(1).await;
+        cafe.printed(1).await;
+        assert_eq!(listed(&cafe.paper("bar")), "Black tea 2, Espresso 1");
+        enter(&mut till, "espr", "Order 102").await;
         till.leave().await;
         cafe.close().await;
     });

@@ -9,9 +9,9 @@ use domain::money::{Money, Price};
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use runtime::clock::Clock;
-use store_node::chain::{Chain, ChainOptions};
+use store_node::chain::Chain;
 
-use crate::sandbox::{FIXTURE, in_system, parse};
+use crate::sandbox::{FIXTURE, in_system, options, parse};
 
 /// Goods whose prices change; each change is one delivery to the tills.
 const GOODS: usize = 10_000;
@@ -33,7 +33,7 @@ fn retail_s55_a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_th
         let (store, till) = (StoreId::new("S1").expect("a store"), TillId(1));
         let data = tempfile::tempdir().expect("a temporary folder");
         let clock = Clock::by_hand(parse(FIXTURE)[0].at);
-        let mut chain = Chain::start(ChainOptions::new(data.path().to_owned(), clock)).await.expect("a chain");
+        let mut chain = Chain::start(options(data.path(), clock)).await.expect("a chain");
         chain.put_items(goods(100)).await.expect("goods");
         chain.ensure_till(&store, till).await.expect("a till");
         chain.settle_catalogue(&store, till, PATIENCE).await.expect("a catalogue");
@@ -63,7 +63,7 @@ fn retail_s56_an_item_that_is_taken_off_sale_is_not_sold_within_five_seconds_or_
         let (store, online, offline) = (StoreId::new("S1").expect("a store"), TillId(1), TillId(2));
         let data = tempfile::tempdir().expect("a temporary folder");
         let clock = Clock::by_hand(parse(FIXTURE)[0].at);
-        let mut chain = Chain::start(ChainOptions::new(data.path().to_owned(), clock)).await.expect("a chain");
+        let mut chain = Chain::start(options(data.path(), clock)).await.expect("a chain");
         chain.put_items(goods(100)[..2].to_vec()).await.expect("goods");
         for till in [online, offline] {
             chain.ensure_till(&store, till).await.expect("a till");

@@ -17,9 +17,9 @@ use runtime::clock::Clock;
 use scales::keeper::ScaleSettings;
 use scales::requests::{HangLabels, OutdatedLabels};
 use serde_json::json;
-use store_node::chain::{Chain, ChainOptions};
+use store_node::chain::Chain;
 
-use crate::sandbox::{FIXTURE, in_system, labels_known, parse};
+use crate::sandbox::{FIXTURE, in_system, labels_known, options, parse};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const PRICES: u32 = 200;
@@ -68,7 +68,7 @@ fn retail_s60_the_manager_sees_who_is_behind_and_an_old_label_is_sold_at_its_sum
         let devices: Vec<_> = (0..SCALES)
             .map(|_| LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, LabelScaleSettings::default()))
             .collect();
-        let mut options = ChainOptions::new(data.path().to_owned(), Clock::by_hand(parse(FIXTURE)[0].at));
+        let mut options = options(data.path(), Clock::by_hand(parse(FIXTURE)[0].at));
         let scales = devices.iter().enumerate().map(|(index, device)| scale(index + 1, device));
         options.scales = BTreeMap::from([(store.clone(), scales.collect())]);
         let mut chain = Chain::start(options).await.expect("a chain");

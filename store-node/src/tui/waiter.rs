@@ -149,7 +149,11 @@ impl Waiter {
 
     /// Whether a barcode should be sold on the cashier's screen instead of being typed here.
     pub fn is_idle(&self) -> bool {
-        self.order.flatten().is_none() && self.dialog.is_none()
+        self.order.flatten().is_none() && !self.is_asking()
+    }
+
+    pub fn is_asking(&self) -> bool {
+        self.dialog.is_some()
     }
 
     pub fn press(&mut self, view: &View, key: KeyEvent) -> Option<Effect> {

@@ -19,6 +19,8 @@ use crate::table::{Table, Times, memory_mb, ms, rate};
 const TILLS: u32 = 10;
 const DISHES: u32 = 60;
 const ORDERS_AN_HOUR: u32 = 350;
+/// Of 1,050 orders: enough to fill the page caches of the databases.
+const TURNS: u64 = 20;
 /// About what a send stores.
 const COMMIT_BYTES: usize = 3_000;
 
@@ -87,12 +89,12 @@ pub(crate) async fn measure(table: &mut Table) {
 
     // Without a pause. Each turn is three hours of a fast-food restaurant.
     let (began, mut memory) = (Instant::now(), Vec::new());
-    for _ in 0..5 {
+    for _ in 0..TURNS {
         serve(&cafe, 105, Duration::ZERO).await;
         collect(&cafe, 3 * 1_050).await;
         memory.push(format!("{:.0}", memory_mb("VmRSS")));
     }
-    let hourly = rate(5 * 3 * 1_050, began.elapsed()) * 3_600.0;
+    let hourly = rate(TURNS * 3 * 1_050, began.elapsed()) * 3_600.0;
     table.row(
         "tickets, with their receipts",
         format!("{hourly:.0} an hour"),

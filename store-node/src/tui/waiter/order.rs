@@ -60,10 +60,11 @@ impl Waiter {
         self.selected(order).map_or(&order.checks[0], |(check, _)| check)
     }
 
-    /// Each open check keeps its lines in the order in which they came, so the newest is in the row that grew.
+    /// A new line is the last of the selected check or, if that is locked, of the first open one.
     pub(super) fn select_newest(&mut self, view: &View) {
         let Some(order) = self.shown(view) else { return };
-        let newest = order.lines().map(|line| line.id).max();
+        let grown = [self.check(order)].into_iter().chain(&order.checks).find(|check| !check.is_locked());
+        let newest = grown.and_then(|check| check.lines.last()).map(|line| line.id);
         self.row =
             rows(order).iter().position(|(_, row)| row.pick(u32::MAX).iter().any(|(line, _)| Some(*line) == newest));
     }

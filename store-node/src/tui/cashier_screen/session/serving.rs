@@ -25,6 +25,10 @@ use crate::tui::waiter::{Effect, Waiter};
 /// What comes in a burst and is shorter was typed by a quick hand.
 const BARCODE_CHARS_MIN: usize = 8;
 
+fn is_barcode(data: &str) -> bool {
+    data.len() >= BARCODE_CHARS_MIN && data.bytes().take(4).all(|it| it.is_ascii_digit())
+}
+
 pub(super) struct Serving {
     desk: TillDesk,
     waiter: Waiter,
@@ -103,13 +107,9 @@ impl Session {
                 return Ok(Some(input));
             }
             Input::Key(key) => serving.waiter.press(&serving.view(), key),
-            Input::Scan(data)
-                if serving.waiter.is_idle()
-                    && data.len() >= BARCODE_CHARS_MIN
-                    && data.bytes().take(4).all(|it| it.is_ascii_digit()) =>
-            {
-                return Ok(Some(Input::Scan(data)));
-            }
+            Input::Scan(data) if is_barcode(&data) && serving.waiter.is_idle() => return Ok(Some(Input::Scan(data))),
+            // Its digits would choose from the list.
+            Input::Scan(data) if is_barcode(&data) && serving.waiter.is_asking() => Some(Effect::Bell),
             Input::Scan(data) => {
                 let keys = data.chars().map(KeyCode::Char).chain([KeyCode::Enter]).map(|code| Input::Key(code.into()));
                 self.inputs = keys.chain(std::mem::take(&mut self.inputs)).collect::<VecDeque<_>>();
