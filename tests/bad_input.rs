@@ -188,9 +188,9 @@ fn settings_that_make_no_sense() {
         "run",
         &format!("colour = 3\n{TILL}"),
         &expect![[r#"
-        exit 64
-        store-node: settings node.toml: unknown field `colour`, expected one of `roles`, `hq_config`, `store`, `data`, `listen`, `ops_token`, `link`, `ballast_mib`, `keep_years`, `server`, `till`, `catalogue`, `exchange`
-    "#]],
+            exit 64
+            store-node: settings node.toml: unknown field `colour`, expected one of `roles`, `product`, `hq_config`, `store`, `data`, `listen`, `ops_token`, `link`, `ballast_mib`, `keep_years`, `server`, `till`, `print`, `catalogue`, `exchange`
+        "#]],
     );
     settings(
         "store-node",
@@ -198,7 +198,7 @@ fn settings_that_make_no_sense() {
         &format!("{TILL}nubmer = 3\n"),
         &expect![[r#"
             exit 64
-            store-node: settings node.toml: unknown field `nubmer`, expected one of `number`, `server`, `token`, `fiscal`, `fiscal_protocol`, `fiscal_tax_system`, `fiscal_user`, `fiscal_password`, `card_terminal`, `qr_terminal`, `terminal_currency`, `scale`, `scale_protocol`, `scanner`, `printer`, `printer_protocol`, `display`, `language`, `unknown_operators`, `kill_at` for key `till`
+            store-node: settings node.toml: unknown field `nubmer`, expected one of `number`, `server`, `token`, `fiscal`, `fiscal_protocol`, `fiscal_tax_system`, `fiscal_user`, `fiscal_password`, `card_terminal`, `qr_terminal`, `terminal_currency`, `scale`, `scale_protocol`, `scanner`, `printer`, `printer_protocol`, `display`, `language`, `counter`, `unknown_operators`, `kill_at` for key `till`
         "#]],
     );
     settings(
