@@ -33,7 +33,7 @@ enum Cut {
     Silent,
 }
 
-/// A printer behind a cable that lets so many bytes of the next ticket through.
+/// A printer behind a cable that lets only `bytes_left` bytes of the next ticket through.
 #[derive(Clone)]
 struct Cable {
     printer: PrinterHandle,

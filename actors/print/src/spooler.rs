@@ -31,7 +31,7 @@ const REROUTE_AFTER: Duration = Duration::from_secs(5);
 /// A screen asks once a second.
 const SCREEN_SILENT: Duration = Duration::from_secs(3);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// A board travels to every till, so it names only so many flagged tickets, and so many items of each.
+/// A board travels to every till, so its flagged tickets and their items are limited.
 const FLAGGED_MAX: usize = 30;
 const FLAGGED_ITEMS_MAX: usize = 12;
 

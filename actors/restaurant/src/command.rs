@@ -118,7 +118,7 @@ pub enum Command {
         is_charged: bool,
         reason: String,
     },
-    /// Lock the check, to be paid in so many equal parts. With `print`, the pre-bill goes to the print server in that
+    /// Lock the check, to be paid in `parts` equal parts. With `print`, the pre-bill goes to the print server in that
     /// language; a till prints it itself.
     PreBill {
         check: CheckId,
@@ -146,13 +146,13 @@ pub enum Command {
     },
     /// The receipt is closed. Never refused.
     Settle(Box<Payment>),
-    /// For the order's waiter, or else for whoever enters it. Never revenue.
+    /// Credited to the order's waiter or, without an order, to the sender. It is not revenue.
     Tip {
         order: Option<OrderId>,
         amount: Money,
         is_by_card: bool,
     },
-    /// So many portions are left; `None` takes the item off the stop list.
+    /// `left` is in portions; `None` takes the item off the stop list.
     Stop {
         item: ItemCode,
         left: Option<u32>,

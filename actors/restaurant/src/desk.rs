@@ -67,7 +67,7 @@ pub struct Desk {
     unsent: u64,
     /// What only the server knows; `None` while the desk decides alone.
     online: Option<(Counts, Kitchen)>,
-    /// Lines that the server has certainly never heard of, so that nobody else can have sent them to the kitchen.
+    /// Lines added offline and not yet reported. No other till can have sent them to the kitchen.
     private: BTreeSet<LineId>,
     /// For the till's own queue.
     outgoing: Outgoing,

@@ -69,7 +69,7 @@ pub enum Event {
         order: OrderId,
         course: u8,
     },
-    /// The kitchen was told to make so many more, or fewer.
+    /// The kitchen was told to make `by` more portions; below zero, to cancel them.
     Told {
         line: LineId,
         by: i32,

@@ -35,7 +35,7 @@ impl LineId {
     }
 }
 
-/// So many portions of a line.
+/// A line and a number of its portions.
 pub type Pick = (LineId, u32);
 
 /// By origin.

@@ -17,7 +17,7 @@ pub enum Refusal {
     NoHalves(String),
     TooFewChosen(String, u32),
     TooManyChosen(String, u32),
-    /// So many are left.
+    /// With the number of portions left.
     Stopped(String, u32),
     /// It must be from one to this.
     BadNumber(u32),

@@ -55,7 +55,7 @@ pub struct Group {
     pub name: String,
     pub least: u32,
     pub most: u32,
-    /// So many of the chosen ones, the cheapest first, cost nothing.
+    /// How many modifiers are free of charge, the cheapest first.
     pub free: u32,
     pub modifiers: Vec<Modifier>,
 }

@@ -42,7 +42,7 @@ pub(super) struct Cafe {
     print: PrintServer,
     printers: Vec<(PrinterHandle, Listening)>,
     cook: JoinHandle<()>,
-    /// The waiters, and whoever uses up the paper.
+    /// The tasks of the waiters, and the one that empties the paper rolls.
     busy: Vec<JoinHandle<()>>,
 }
 

@@ -15,7 +15,7 @@ use super::{Effect, Then, Waiter, moved};
 
 /// What is typed for a dish: `2*soup!no salt`, or `0.5*soup` for half a portion.
 pub(super) struct Typed<'a> {
-    /// `None` if it is no number of portions.
+    /// The count, and whether it is a half. `None` if the text before `*` is not a number.
     portions: Option<(u32, bool)>,
     name: &'a str,
     note: &'a str,

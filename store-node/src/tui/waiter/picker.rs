@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use restaurant::menu::{Choice, Chosen, Dish, Menu};
 use restaurant::setup::Group;
 
-/// So many portions of a choice.
+/// A choice and its number of portions.
 #[derive(Clone, Debug)]
 pub(super) struct Wish {
     pub(super) choice: Choice,
