@@ -20,5 +20,6 @@ mod schemes;
 mod set_retail;
 mod store_pages;
 mod supervision;
+mod ticketing;
 mod tidy;
 mod trade_days;

@@ -1,17 +1,17 @@
 //! OpenService through real nodes, databases, links and emulated printers.
 
-mod browser;
-mod cafe;
+pub(crate) mod browser;
+pub(crate) mod cafe;
 mod checks;
 mod cuts;
 mod days;
 mod evening;
 mod invariants;
 mod killed;
-mod line;
+pub(crate) mod line;
 mod orders;
 mod pages;
 mod paper;
 mod printers;
 mod screens;
-mod visitor;
+pub(crate) mod visitor;

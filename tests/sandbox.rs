@@ -58,10 +58,10 @@ pub(crate) async fn run(data: &Path, script: &str) -> (Summary, Vec<Value>, Runn
     run_on(options(data, clock), &operations).await
 }
 
-/// With `OPENSTORE_TEST_SERVICE=true` every node runs OpenService, which must change nothing in the core.
+/// With `OPENSTORE_TEST_PRODUCT=service` or `show` every node runs that product, which must change nothing in the core.
 pub(crate) fn options(data: &Path, clock: Clock) -> ChainOptions {
-    let is_service = crate::effort::setting("OPENSTORE_TEST_SERVICE") == Some(true);
-    let product = if is_service { Product::Service } else { Product::Store };
+    let named = |name: String| serde_json::from_value::<Product>(name.into()).expect("a product");
+    let product = crate::effort::setting("OPENSTORE_TEST_PRODUCT").map(named).unwrap_or_default();
     ChainOptions { product, ..ChainOptions::new(data.to_owned(), clock) }
 }
 

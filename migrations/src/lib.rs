@@ -36,6 +36,7 @@ pub mod m20261225_print;
 pub mod m20261225_restaurant;
 pub mod m20261225_user_stores;
 pub mod m20261225_voids;
+pub mod m20261226_tickets;
 pub mod months;
 #[cfg(feature = "scratch")]
 pub mod scratch;
@@ -125,6 +126,16 @@ pub struct RestaurantMigrator;
 impl MigratorTrait for RestaurantMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![Box::new(m20261225_restaurant::Migration)]
+    }
+}
+
+/// Seats, tickets and admissions, in a file of their own.
+#[derive(Debug)]
+pub struct TicketsMigrator;
+
+impl MigratorTrait for TicketsMigrator {
+    fn migrations() -> Vec<Box<dyn MigrationTrait>> {
+        vec![Box::new(m20261226_tickets::Migration)]
     }
 }
 

@@ -75,6 +75,8 @@ struct TillPlace {
 
 struct StorePlace {
     thread: Option<NodeThread<ServerNode>>,
+    /// The link address of its server, if that runs in another process.
+    elsewhere: Option<String>,
     tills: BTreeMap<TillId, TillPlace>,
     /// Lines that were cut on purpose stay cut after a restart.
     line_up: bool,
@@ -143,7 +145,7 @@ impl Chain {
 
     pub async fn ensure_store(&mut self, store: &StoreId) -> anyhow::Result<()> {
         if !self.stores.contains_key(store) {
-            let place = StorePlace { thread: None, tills: BTreeMap::new(), line_up: true };
+            let place = StorePlace { thread: None, elsewhere: None, tills: BTreeMap::new(), line_up: true };
             self.stores.insert(store.clone(), place);
             self.admit(store).await?;
             self.start_store(store).await?;
@@ -199,7 +201,10 @@ impl Chain {
             counter: place.desk.counter(),
             display: Some(place.desk.display()),
             scanner: None,
-            dial: Arc::new(self.hub.way_to(store.as_str())),
+            dial: match &self.place(store)?.elsewhere {
+                Some(url) => Arc::new(WebSocketDial::new(url)),
+                None => Arc::new(self.hub.way_to(store.as_str())),
+            },
             token: self.options.token.clone(),
             credentials: None,
             reconnect: RECONNECT,
@@ -227,12 +232,12 @@ impl Chain {
     /// Lose a till's machine with all its files, and put another one in its place, with the same devices.
     pub async fn lose_till(&mut self, store: &StoreId, till: TillId) -> anyhow::Result<()> {
         if let Some(thread) = self.till_place_mut(store, till)?.thread.take() {
-            let TillNode { database, catalogue, catering, .. } = thread.handle().clone();
+            let TillNode { database, catalogue, catering, tickets, .. } = thread.handle().clone();
             thread.kill().await;
             // When SQLite closes a file it deletes the log next to it, even if that log already belongs to a new file.
             database.close().await?;
             catalogue.close().await?;
-            for database in catering.into_iter().flat_map(|catering| [catering.orders, catering.queue]) {
+            for database in catering.into_iter().flat_map(|catering| [catering.orders, catering.queue]).chain(tickets) {
                 database.close().await?;
             }
         }
@@ -305,6 +310,12 @@ impl Chain {
             thread.kill().await;
         }
         Ok(())
+    }
+
+    /// Kill a store server, so that another process can run it on its files. Tills that start later link to `url`.
+    pub async fn move_store(&mut self, store: &StoreId, url: String) -> anyhow::Result<()> {
+        self.place_mut(store)?.elsewhere = Some(url);
+        self.kill_store(store).await
     }
 
     pub async fn crash_store(&mut self, store: &StoreId) -> anyhow::Result<()> {

@@ -38,8 +38,8 @@ pub enum MachineCommand {
     },
     /// A head office, stores and tills with simulated shoppers, in this process.
     Demo {
-        /// A chain of shops, or a café with two waiters, a kitchen and a bar.
-        #[arg(long, default_value = "store", value_parser = one_of::<Product>(["store", "service"]), conflicts_with = "scheme")]
+        /// A chain of shops; a café with two waiters, a kitchen and a bar; or a cinema and a theatre with a gate.
+        #[arg(long, default_value = "store", value_parser = one_of::<Product>(["store", "service", "show"]), conflicts_with = "scheme")]
         product: Product,
         /// Which deployment scheme to show (deploy/schemes).
         #[arg(long, value_enum, default_value_t)]

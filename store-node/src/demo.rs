@@ -2,6 +2,7 @@
 
 mod accounts;
 pub mod cafe;
+pub mod cinema;
 mod customers;
 mod goods;
 mod scales;
@@ -152,11 +153,14 @@ pub async fn run(
 ) -> anyhow::Result<ExitCode> {
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
     // Kept between demos, so that a till that went on selling finds its store again.
-    let is_cafe = product == Product::Service;
-    let data = data.unwrap_or_else(|| std::env::temp_dir().join(if is_cafe { cafe::FOLDER } else { scheme.folder() }));
+    let (folder, (stores, size), items) = match product {
+        Product::Store => (scheme.folder(), scheme.size(), goods::items()),
+        Product::Service => (cafe::FOLDER, (&STORES[..1], cafe::SIZE), cafe::items()),
+        Product::Show => (cinema::FOLDER, (&STORES[..1], cinema::SIZE), cinema::items()),
+    };
+    let (data, is_retail) = (data.unwrap_or_else(|| std::env::temp_dir().join(folder)), product == Product::Store);
     let ops_token = OpsToken::random();
     let _claim = Claim::take(&data.join("demo"))?;
-    let (stores, size) = if is_cafe { (&STORES[..1], cafe::SIZE) } else { scheme.size() };
     println!("OpenStore is starting: {size}, with databases in {}", data.display());
     let mut options = ChainOptions::new(data.clone(), Clock::system());
     options.hq_listen = listen.to_owned();
@@ -165,7 +169,7 @@ pub async fn run(
     options.unknown_operators = UnknownOperators::Refuse;
     options.devices_remember = true;
     options.product = product;
-    if !is_cafe {
+    if is_retail {
         options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
     }
     let third_party = scheme.has_third_party().then(|| ThirdParty::open(&data)).transpose()?;
@@ -175,10 +179,8 @@ pub async fn run(
     let token = options.token.clone();
     let mut chain = Chain::start(options).await?;
     match &third_party {
-        Some(third_party) => third_party.send_goods(&goods::items(), SETTLE_DEADLINE).await?,
-        None => {
-            chain.put_items(if is_cafe { cafe::items() } else { goods::items() }).await.map_err(anyhow::Error::msg)?
-        }
+        Some(third_party) => third_party.send_goods(&items, SETTLE_DEADLINE).await?,
+        None => chain.put_items(items).await.map_err(anyhow::Error::msg)?,
     }
     let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
     fill(&chain).await.map_err(|text| anyhow::anyhow!(text))?;
@@ -191,13 +193,17 @@ pub async fn run(
             chain.ensure_till(&store, till).await?;
             chain.settle_catalogue(&store, till, SETTLE_DEADLINE).await?;
             let commands = chain.commands(&store, till)?;
-            shoppers.extend((!is_cafe).then(|| actix::spawn(shopper::work(commands, seed, PACE))));
+            shoppers.extend(is_retail.then(|| actix::spawn(shopper::work(commands, seed, PACE))));
             seed += 1;
         }
     }
     let store = StoreId::new(STORES[0])?;
     let own = chain.store(&store)?.clone();
-    let cafe = if is_cafe { Some(cafe::Cafe::open(&chain, &store, PACE).await?) } else { None };
+    let (cafe, cinema) = match product {
+        Product::Store => (None, None),
+        Product::Service => (Some(cafe::Cafe::open(&chain, &store, PACE).await?), None),
+        Product::Show => (None, Some(cinema::Cinema::open(&mut chain, &store, PACE).await?)),
+    };
     backoffice::sign_in::first(&own.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
     let link = LinkSettings::default();
     let door = match nodes::serve_store(STORE_LISTEN, &link, &own, ops_token.clone(), false).await {
@@ -236,12 +242,13 @@ pub async fn run(
     if Invitation::find().is_ok_and(|found| found.ops_token == invitation.ops_token) {
         std::fs::remove_file(Invitation::file()).ok();
     }
-    let (kitchen, is_accounted) = match &cafe {
-        Some(cafe) => cafe.close().await?,
-        None => (String::new(), true),
+    let (of_product, is_accounted) = match (&cafe, &cinema) {
+        (Some(cafe), _) => cafe.close().await?,
+        (_, Some(cinema)) => cinema.close().await?,
+        _ => (String::new(), true),
     };
     let (text, same) = summary::of(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
-    print!("{kitchen}{text}");
+    print!("{of_product}{text}");
     chain.stop().await;
     Ok(if same && is_accounted { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -305,6 +312,7 @@ fn welcome(
             format!("F4 {} is a customer", customers::card(1)),
         ),
         Product::Service => ("", cafe::pages(door), "tables 21 to 26 are yours".to_owned()),
+        Product::Show => ("", cinema::pages(door), "Enter, 4, Enter, Enter takes four seats".to_owned()),
     };
     let until = match runs_for {
         Some(runs_for) => format!("It stops by itself in {} s.", runs_for.as_secs()),

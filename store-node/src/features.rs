@@ -18,7 +18,7 @@ use scales::ScalesGround;
 use scales::pages::Shelves;
 
 use crate::tree::Ground;
-use crate::{catering, nodes, settings};
+use crate::{catering, nodes, settings, ticketing};
 
 /// One row per feature, in the order of the menu and of `--help`.
 pub fn all() -> Vec<Feature<Ground>> {
@@ -26,6 +26,7 @@ pub fn all() -> Vec<Feature<Ground>> {
         Feature::new(accounts),
         Feature::new(catering::restaurant),
         Feature::new(catering::printing).section::<print::remote::Settings>("print"),
+        Feature::new(ticketing::server).section::<tickets::tree::Settings>("tickets"),
         Feature::after_links(scales),
         Feature::after_links(business_days),
         // Its section is read by the line to the head office and by the exchange.

@@ -22,6 +22,7 @@ pub mod replay;
 pub mod run;
 pub mod scanner;
 pub mod settings;
+pub mod ticketing;
 pub mod training;
 pub mod tree;
 pub mod tui;

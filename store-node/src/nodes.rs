@@ -42,6 +42,8 @@ use runtime::node::Node;
 use runtime::reference::ActorRef;
 use scales::keeper::ScaleSettings;
 use scales::shop::ShopNow;
+use tickets::office::Office;
+use tickets::tree::TicketServer;
 use till::catalogue::{Catalogue, Found};
 use till::{Counter, DeviceFactory, ShowTill, TillSettings};
 use tokio::sync::watch;
@@ -113,6 +115,9 @@ pub struct TillNode {
     /// Both are `None` unless it runs OpenService.
     pub catering: Option<Catering>,
     pub desk: Option<TillDesk>,
+    /// Both are `None` unless it runs OpenShow.
+    pub tickets: Option<Database>,
+    pub office: Option<Office>,
 }
 
 impl TillNode {
@@ -130,7 +135,8 @@ impl TillNode {
         parts.counter.training.get_or_insert_with(|| training::ground(&folder, printer));
         parts.screen = parts.screen.map(|(options, quit)| (fitted(options, store, &catalogue, &parts.counter), quit));
         let catering = Catering::open(parts.product, &folder).await?;
-        Ok(tree::till(parts, database, catalogue, catering).await)
+        let tickets = crate::ticketing::open(parts.product, &folder).await?;
+        Ok(tree::till(parts, database, catalogue, catering, tickets).await)
     }
 }
 
@@ -253,7 +259,8 @@ pub async fn serve_store(
     let ops = OpsState::new(server.node.clone(), token, |_| {}).needing(answering(&server.database));
     let (acceptor, gate) = (server.accept.clone(), server.gate.clone());
     let (tls, site) = (link.listener(listen, &gate)?, server.site.clone());
-    let waiters_of = site.ground::<Restaurant>().and_then(|_| server.node.name().parse().ok());
+    let has_staff_pages = site.ground::<Restaurant>().is_some() || site.ground::<TicketServer>().is_some();
+    let waiters_of = server.node.name().parse().ok().filter(|_| has_staff_pages);
     let doors =
         Doors::new(PeopleTable::new(server.database.clone()).with_waiters(waiters_of), Vec::new(), COOKIE, https);
     let routes = Arc::new(move |config: &mut ServiceConfig| {

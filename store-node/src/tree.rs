@@ -38,6 +38,7 @@ use crate::catering::{self, Catering};
 use crate::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
 use crate::pole::Pole;
 use crate::scanner::Scanner;
+use crate::ticketing;
 use crate::tui::{CashierScreen, ScreenOptions};
 use crate::window::{self, Window};
 
@@ -47,7 +48,13 @@ const TILL_MAILBOX: usize = 64;
 const TILL_SHUTDOWN: Duration = Duration::from_secs(60);
 
 /// A till: the line to its store, the till itself, the view for its screens, and the screen.
-pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue, catering: Option<Catering>) -> TillNode {
+pub async fn till(
+    parts: TillParts,
+    database: Database,
+    catalogue: Catalogue,
+    catering: Option<Catering>,
+    tickets: Option<Database>,
+) -> TillNode {
     let TillParts { settings, data, clock, disk, device, counter, display, scanner, .. } = parts;
     let TillParts { dial, token, credentials, reconnect, screen, product, .. } = parts;
     let (store, number) = (settings.store.clone(), settings.till);
@@ -79,8 +86,10 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue, ca
     let keeper =
         licence.clone().map(|keeper| tree.child(ChildSpec::of("line/licence", "lease_keeper", move || keeper.clone())));
 
-    // Orders and kitchen printers fail on their own too.
+    // Orders, kitchen printers and seats fail on their own too.
     let desk = catering.as_ref().map(|catering| catering.grow_desk(&mut tree, number, &clock, uplink.reference()));
+    let office =
+        tickets.clone().map(|it| tickets::tree::grow_office(&mut tree, number, it, &clock, uplink.reference()));
     let language = screen.as_ref().map(|(options, _)| options.language).unwrap_or_default();
 
     // A till that fails comes back with the same open receipt.
@@ -97,7 +106,9 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue, ca
         outbox_bell: Some(outbox_bell),
         compared: Some(compared.clone()),
         counter,
-        participants: desk.iter().map(|desk| catering::participant(desk, language)).collect(),
+        participants: (desk.iter().map(|desk| catering::participant(desk, language)))
+            .chain(office.iter().map(|office| ticketing::participant(office, language)))
+            .collect(),
         licence: keeper.map(|keeper| keeper.reference()),
     };
     let (trouble, troubles) = watch::channel(None);
@@ -119,7 +130,8 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue, ca
     }
     if let Some((options, quit)) = screen {
         let codes = options.scanner.clone();
-        let options = ScreenOptions { trouble: Some(troubles), desk: desk.clone(), ..options };
+        let office = office.clone().map(|office| (office, till.reference()));
+        let options = ScreenOptions { trouble: Some(troubles), desk: desk.clone(), office, ..options };
         let screen = CashierScreen::spec("screen/cashier", till.reference(), seen.clone(), options, quit);
         let cashier = tree.child(screen);
         // Started after the screen, so that the screen does not restart with it.
@@ -143,6 +155,8 @@ pub async fn till(parts: TillParts, database: Database, catalogue: Catalogue, ca
         licence,
         catering,
         desk,
+        tickets,
+        office,
     }
 }
 
@@ -152,6 +166,8 @@ pub struct Ground {
     pub scales_database: Database,
     /// `None` unless the store runs OpenService.
     pub catering: Option<Catering>,
+    /// `None` unless it runs OpenShow.
+    pub tickets: Option<Database>,
     /// The store's part of the account book, and its line to the head office.
     pub accounts: Talk,
     /// Takes requests for the head office.
@@ -171,7 +187,8 @@ pub async fn server(
     let (store, clock, dial) = (parts.store.clone(), parts.clock.clone(), parts.dial.clone());
     let folder = nodes::store_folder(&parts.data, &store);
     let me = Peer { name: store.to_string(), role: PeerRole::Store };
-    let catering = Catering::open(parts.sections.get().copied().unwrap_or_default(), &folder).await?;
+    let product = parts.sections.get().copied().unwrap_or_default();
+    let (catering, tickets) = (Catering::open(product, &folder).await?, ticketing::open(product, &folder).await?);
     let mut tree = Tree::new(me.name.clone());
     let http = web::server::grow(&mut tree);
     let (committed, datasets_changed) = (Bell::new(), Bell::new());
@@ -207,6 +224,7 @@ pub async fn server(
         parts,
         scales_database,
         catering,
+        tickets,
         accounts,
         above: uplink.reference(),
         shop: watch::Sender::default(),

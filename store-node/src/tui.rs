@@ -18,6 +18,7 @@
 //! Must never: compute a price, a total or a right. The till's view gives the state; its answers say what is allowed.
 
 pub mod actions;
+pub mod box_office;
 pub mod cashier_screen;
 pub mod display;
 pub mod draw;

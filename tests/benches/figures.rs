@@ -15,6 +15,9 @@ mod catalogue;
 mod cluster;
 #[path = "figures/counter.rs"]
 mod counter;
+#[path = "../ticketing/house.rs"]
+#[allow(dead_code)]
+mod house;
 #[path = "figures/kitchen.rs"]
 mod kitchen;
 #[path = "figures/ledger.rs"]
@@ -36,8 +39,12 @@ mod paper;
 mod program;
 #[path = "figures/replay.rs"]
 mod replay;
+#[path = "../ticketing/rush.rs"]
+mod rush;
 #[path = "figures/screen.rs"]
 mod screen;
+#[path = "figures/seats.rs"]
+mod seats;
 #[path = "figures/table.rs"]
 mod table;
 #[path = "figures/tap.rs"]
@@ -48,6 +55,11 @@ mod till_steps;
 #[allow(dead_code)]
 mod trade;
 
+/// Where the tests have them.
+mod catering {
+    pub(crate) use crate::{cafe, line};
+}
+
 use std::time::{Duration, Instant};
 
 use table::Table;
@@ -56,7 +68,19 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 9] = ["till", "ledger", "screen", "catalogue", "replay", "backlog", "tap", "kitchen", "cluster"];
+const NAMES: [&str; 11] = [
+    "till",
+    "ledger",
+    "screen",
+    "catalogue",
+    "replay",
+    "backlog",
+    "tap",
+    "kitchen",
+    "kitchen-memory",
+    "seats",
+    "cluster",
+];
 /// How long to wait for a process, or for what is expected of it.
 const PATIENCE: Duration = Duration::from_secs(120);
 
@@ -80,6 +104,8 @@ fn main() {
             "backlog" => system.block_on(backlog::measure(&mut table)),
             "tap" => system.block_on(tap::measure(&mut table)),
             "kitchen" => system.block_on(kitchen::measure(&mut table)),
+            "kitchen-memory" => system.block_on(kitchen::measure_memory(&mut table)),
+            "seats" => system.block_on(seats::measure(&mut table)),
             _ => system.block_on(cluster::measure(&mut table)),
         }
     }

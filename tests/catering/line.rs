@@ -1,11 +1,11 @@
-//! Bad Wi-Fi between the tills and the restaurant server: requests are delayed, doubled, lost, or arrive late.
+//! Bad Wi-Fi between the tills and the restaurant or ticket server: requests are delayed, doubled, lost, or arrive late.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{Answer, ORDERS};
+use link::requests::{Answer, ORDERS, TICKETS};
 use program::feature::Feature;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -54,7 +54,7 @@ struct Spoiled {
 
 impl Answer for Spoiled {
     fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != ORDERS {
+        if ![ORDERS, TICKETS].contains(&type_id) {
             return self.server.answer(from, type_id, body);
         }
         let (faults, random) = &mut *self.line.0.lock().expect("no panic");

@@ -1,8 +1,10 @@
 //! Somebody who is signed in at the pages of a store server or a print server.
 
+use domain::ids::StoreId;
 use link::settings::LinkSettings;
 use reqwest::header::{ACCEPT_LANGUAGE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
+use store_node::chain::Chain;
 use store_node::nodes;
 use web::address::escaped;
 use web::ops::OpsToken;
@@ -21,9 +23,13 @@ pub(crate) struct Visitor {
 }
 
 impl Visitor {
-    /// Opens the store's pages, and signs in as their administrator.
     pub(crate) async fn admin(cafe: &Cafe) -> Visitor {
-        let server = cafe.chain.store(&cafe.store).expect("the store runs");
+        Visitor::admin_of(&cafe.chain, &cafe.store).await
+    }
+
+    /// Opens the store's pages, and signs in as their administrator.
+    pub(crate) async fn admin_of(chain: &Chain, store: &StoreId) -> Visitor {
+        let server = chain.store(store).expect("the store runs");
         backoffice::sign_in::first(&server.database, Role::StoreAdmin, Some(PASSWORD)).await.expect("an admin");
         let served =
             nodes::serve_store("127.0.0.1:0", &LinkSettings::default(), server, OpsToken::random(), false).await;

@@ -88,6 +88,7 @@ fn sale(store: &str, sequence: u64, when: &str, tender: TenderKind, lines: &[(&s
                 points: Money::ZERO,
                 off: Vec::new(),
                 load: false,
+                ticket: None,
             }
         })
         .collect();

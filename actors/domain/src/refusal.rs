@@ -96,6 +96,8 @@ pub enum Refusal {
     FixedSum(u32),
     #[error("this belongs to a check: cancel the receipt, and the check is open again")]
     OnCheck,
+    #[error("a receipt with tickets cannot be parked: cancel it, and reserve the seats")]
+    HasTickets,
     #[error("the code is not known: {0}")]
     UnknownCode(String),
     #[error("misread code: its last digit should be {expected}")]

@@ -45,6 +45,8 @@ pub const LICENCE_CHECK_IN: u32 = 15;
 pub const LICENCE_HEARTBEAT: u32 = 16;
 /// A till gives its restaurant server what was ordered, and gets what has changed. The restaurant defines both bodies.
 pub const ORDERS: u32 = 17;
+/// A till or a gate asks its ticket server. The tickets feature defines both bodies.
+pub const TICKETS: u32 = 18;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));
@@ -122,13 +124,10 @@ pub async fn put(
     body: Vec<u8>,
     within: Duration,
 ) -> Result<Vec<u8>, RequestError> {
-    let asked = async {
-        // An uplink that is being restarted has no line at the moment.
-        let answering =
-            above.ask_within(within, Question { type_id, body }).await.unwrap_or(Err(RequestError::NoLine))?;
-        answering.within(within).await
-    };
-    tokio::time::timeout(within, asked).await.unwrap_or(Err(RequestError::Deadline))
+    let began = tokio::time::Instant::now();
+    // An uplink that is being restarted has no line at the moment.
+    let answering = above.ask_within(within, Question { type_id, body }).await.unwrap_or(Err(RequestError::NoLine))?;
+    answering.within(within.saturating_sub(began.elapsed())).await
 }
 
 /// Ask the node above, one request at a time. Sender: features. Answer: the other node's. Repeat: yes.

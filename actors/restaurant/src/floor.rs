@@ -92,7 +92,8 @@ impl Floor {
             }
             Event::Voided(pick, about) => {
                 let found = self.trace(&[*pick], |check| !check.has_money());
-                let missed = pick.1 - found.into_iter().filter_map(|pick| self.void(pick)).sum::<u32>();
+                let missed =
+                    pick.1 - found.into_iter().filter_map(|pick| self.void(pick).map(|()| pick.1)).sum::<u32>();
                 return Vec::from_iter((missed > 0).then(|| about.incident(IncidentKind::VoidMissed, missed)));
             }
             Event::Paid(payment) => return Vec::from_iter(self.pay(payment)),
@@ -202,8 +203,8 @@ impl Floor {
         0
     }
 
-    /// Returns the count.
-    fn void(&mut self, (id, count): Pick) -> Option<u32> {
+    /// `None` if the line is gone.
+    fn void(&mut self, (id, count): Pick) -> Option<()> {
         let (check, index) = self.line_mut(id)?;
         let line = &mut check.lines[index];
         let unsent = count.min(line.count.saturating_sub(line.sent));
@@ -215,7 +216,7 @@ impl Floor {
         for item in uses {
             self.counts.stop_list.entry(item).and_modify(|stock| stock.left = (stock.left + unsent).min(stock.most));
         }
-        Some(count)
+        Some(())
     }
 
     /// Takes portions out of their check, with their share of its sums. They are named `split` if others stay.

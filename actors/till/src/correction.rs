@@ -73,6 +73,8 @@ async fn correctable(books: &Books, sequence: Option<u64>) -> Result<FoundReceip
     let own = own.filter(|sale| {
         (sale.kind, sale.shift) == (ReceiptKind::Sale, shift)
             && sale.tenders.iter().all(|paid| is_money(paid.tender))
+            // The return would free their seats.
+            && sale.lines.iter().all(|line| line.voided || line.ticket.is_none())
             && sale.accounts.iter().all(|moved| moved.kind == MovementKind::Earn)
     });
     let found = finding::sale(books, own.ok_or_else(|| refused(Refusal::NotCorrectable))?.uid).await?;

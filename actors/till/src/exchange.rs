@@ -6,7 +6,7 @@
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::{Input, LineSource, Receipt, ReceiptKind, State, Tender};
+use domain::receipt::{Input, Line, LineSource, Receipt, ReceiptKind, State, Tender};
 use domain::refusal::Refusal;
 use domain::tender::TenderKind;
 use messages::v1::till::{ReturnLine, TillError, TillReply};
@@ -15,6 +15,7 @@ use messages::v1::view::ExchangeShown;
 use crate::accounts::permit_given;
 use crate::books::{Books, refused};
 use crate::desk::Record;
+use crate::dialogue::ends_exchange;
 use crate::draft::Draft;
 use crate::finding::sale;
 use crate::linked::Linked;
@@ -30,6 +31,18 @@ impl Books {
     /// The return that waits for the open sale.
     pub(crate) fn coming_back(&self) -> Option<Draft> {
         self.desk().linked.as_deref().filter(|linked| linked.opening.kind == ReceiptKind::Return).map(Linked::draft)
+    }
+
+    /// The returned lines that the open receipt answers for: its own if it is a return, or those of its exchange. The
+    /// return that ends an exchange has none, since its sale has answered for them.
+    pub fn returned_lines(&self) -> Vec<Line> {
+        match (self.receipt(), self.coming_back()) {
+            (Some(_), Some(back)) => back.receipt.live_lines().cloned().collect(),
+            (Some(back), None) if back.opening().kind == ReceiptKind::Return && !ends_exchange(back) => {
+                back.live_lines().cloned().collect()
+            }
+            _ => Vec::new(),
+        }
     }
 
     /// The part of the open sale that returned goods will pay, until it becomes the sale's first tender.

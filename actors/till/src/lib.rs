@@ -71,7 +71,7 @@ mod wire;
 pub use books::Books;
 pub use counter::light::FiscalLight;
 pub use desk::Record;
-pub use participants::{Answer, Moment, Participant};
+pub use participants::{Answer, Moment, Participant, TellEnds};
 pub use recovery::TillRestore;
 pub use settings::{
     COMMAND_DEADLINE, Counter, DeviceFactory, ParticipantFactory, PrinterFactory, SagaStep, ScaleFactory, StepHook,

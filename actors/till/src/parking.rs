@@ -42,6 +42,9 @@ impl Till {
             // Parking frees the check, which could then be paid twice.
             return Err(refused(Refusal::OnCheck));
         }
+        if self.books.receipt().is_some_and(|open| open.live_lines().any(|line| line.traits.ticket.is_some())) {
+            return Err(refused(Refusal::HasTickets));
+        }
         if asked(&self.books).is_some() {
             return self.park_unsettled(name).await;
         }

@@ -11,10 +11,11 @@ use actix::Message;
 use domain::ids::ReceiptId;
 use domain::receipt::{NewLine, ReceiptKind, State};
 use futures_util::future::LocalBoxFuture;
-use messages::v1::till::TillError;
+use messages::v1::till::{Slip, TillError};
 use runtime::actor::Scope;
 
 use crate::books::{Books, not_read};
+use crate::counter::Devices;
 use crate::desk::Record;
 use crate::marks::Marks;
 use crate::records::{self, EndedReceipt};
@@ -24,6 +25,8 @@ use crate::till::Till;
 
 /// How often an unconfirmed end is reported again.
 const TELL_EVERY: Duration = Duration::from_secs(5);
+/// Commands get their turn after this many papers.
+const PAPERS_AT_ONCE_MAX: usize = 4;
 
 /// The points at which a participant is called. Any call may be repeated.
 #[derive(Clone, Copy, Debug)]
@@ -34,7 +37,7 @@ pub enum Moment<'a> {
     Adding { line: &'a NewLine, kind: ReceiptKind },
     /// The lines have changed: add lines, apply discounts, release what was voided.
     Changed,
-    /// A payment begins: extend what is claimed.
+    /// A payment or a refund begins: extend what is claimed.
     Paying,
     /// The fiscal device is asked next: pin what is claimed. It is too late to refuse.
     Pinned,
@@ -57,23 +60,40 @@ pub trait Participant {
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
         Box::pin(std::future::ready(Vec::new()))
     }
+
+    /// These lines of a sale are to be returned: lower their refunds, or refuse. Nothing is claimed yet.
+    fn price_return<'a>(&'a mut self, _lines: &'a mut [NewLine]) -> LocalBoxFuture<'a, Result<(), TillError>> {
+        Box::pin(std::future::ready(Ok(())))
+    }
+
+    /// The oldest paper that is owed to a customer. It is offered again until [`Participant::printed`] is called.
+    fn paper(&mut self) -> Option<Slip> {
+        None
+    }
+
+    fn printed(&mut self) -> LocalBoxFuture<'_, ()> {
+        Box::pin(std::future::ready(()))
+    }
 }
 
-/// Report to participants how receipts ended.
+/// Report to participants how receipts ended, and print the papers that they owe.
 ///
-/// Sender: the till itself, when it starts, when a receipt ends, and every few seconds. Repeat: yes.
+/// Sender: the till itself, when it starts, when a receipt ends, and every few seconds; anyone who has a new paper.
+/// Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
-pub(crate) struct TellEnds;
+pub struct TellEnds;
 
 pub(crate) struct Participants {
     all: Vec<Box<dyn Participant>>,
+    is_printer_down: bool,
 }
 
 impl Participants {
     pub(crate) fn new(given: &[ParticipantFactory]) -> Participants {
         let marks: Box<dyn Participant> = Box::new(Marks);
-        Participants { all: std::iter::once(marks).chain(given.iter().map(|make| make())).collect() }
+        let all = std::iter::once(marks).chain(given.iter().map(|make| make())).collect();
+        Participants { all, is_printer_down: false }
     }
 
     /// Marked units are stored with their receipt; only other participants need to be told of its end.
@@ -124,6 +144,30 @@ impl Participants {
             Some(State::Open) => self.change(books, Moment::Changed).await,
             _ => Ok(false),
         }
+    }
+
+    pub(crate) async fn price_return(&mut self, lines: &mut [NewLine]) -> Result<(), TillError> {
+        for one in &mut self.all {
+            one.price_return(lines).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns whether more can be printed at once. A printer that has failed is tried again only between receipts,
+    /// since the cashier would have to wait for it.
+    pub(crate) async fn print_papers(&mut self, books: &Books, devices: &mut Devices) -> bool {
+        if self.is_printer_down && books.receipt().is_some() {
+            return false;
+        }
+        for _ in 0..PAPERS_AT_ONCE_MAX {
+            let Some((slip, one)) = self.all.iter_mut().find_map(|one| Some((one.paper()?, one))) else { return false };
+            self.is_printer_down = !devices.print_with_code(books, &slip).await;
+            if self.is_printer_down {
+                return false;
+            }
+            one.printed().await;
+        }
+        true
     }
 
     /// Money has been taken, so the receipt continues even if a participant fails.

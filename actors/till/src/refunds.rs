@@ -17,6 +17,7 @@ use messages::v1::till::{TillError, TillReply};
 use crate::accounts::{permit_given, refund_to_accounts, settle, settling};
 use crate::books::{Books, not_read, refused};
 use crate::finding::{ask_above, sale};
+use crate::participants::Moment;
 use crate::paying::SEEN_ON_SLIP;
 use crate::returns::still_returnable;
 use crate::store::{self, Changes};
@@ -70,6 +71,7 @@ impl Till {
 
     /// Pays `parts` one after another. If one fails, the return stays open with the rest due.
     pub(crate) async fn pay_back(&mut self, found: &FoundReceipt, parts: Vec<Tender>) -> Result<TillReply, TillError> {
+        self.participants.change(&mut self.books, Moment::Paying).await?;
         // The whole refund may have been withheld for points.
         let is_paid = self.books.receipt().is_some_and(Receipt::is_unfinished);
         for part in parts.into_iter().filter(|_| !is_paid) {

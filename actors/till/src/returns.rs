@@ -99,7 +99,13 @@ impl Till {
         if let Some(number) = sale.customer.clone() {
             draft.decide(&Input::Customer { number }).map_err(refused)?;
         }
-        draft.decide(&Input::Add(back.map_err(refused)?)).map_err(refused)?;
+        let mut back = back.map_err(refused)?;
+        for line in &mut back {
+            let sold = sale.lines.iter().find(|sold| Some(sold.line) == line.of_line);
+            line.traits.ticket = sold.and_then(|sold| sold.ticket.clone());
+        }
+        self.participants.price_return(&mut back).await?;
+        draft.decide(&Input::Add(back)).map_err(refused)?;
         let customer = self.accounts.owner_of(books, found).await;
         let settling = settles(books, &draft.receipt, found, customer.as_ref());
         if !settling.movements.is_empty() {

@@ -207,8 +207,11 @@ impl Handle<Told> for Till {
 }
 
 impl Handle<TellEnds> for Till {
-    async fn handle(&mut self, _: TellEnds, _: &Scope<Till>) {
+    async fn handle(&mut self, _: TellEnds, scope: &Scope<Till>) {
         self.participants.tell_ends(&self.books).await;
+        if self.participants.print_papers(&self.books, &mut self.devices).await {
+            scope.me::<TellEnds>().nudge(TellEnds);
+        }
     }
 }
 

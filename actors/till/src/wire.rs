@@ -77,6 +77,7 @@ pub(crate) fn line(line: &Line) -> v1::ReceiptLine {
         points: line.points(),
         off: line.off().to_vec(),
         load: line.traits.load.is_some(),
+        ticket: line.traits.ticket.clone(),
     }
 }
 

@@ -139,12 +139,12 @@ fn lines(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }
 
-fn cell(field: &Field, column: &Choice) -> String {
+fn input_name(field: &Field, column: &Choice) -> String {
     format!("{}.{}", field.name, column.value)
 }
 
 fn rows(filled: &Filled, field: &Field, columns: &[Choice]) -> Vec<Vec<String>> {
-    let names: Vec<String> = columns.iter().map(|column| cell(field, column)).collect();
+    let names: Vec<String> = columns.iter().map(|column| input_name(field, column)).collect();
     let columns: Vec<Vec<&str>> = names.iter().map(|name| texts(filled, name).collect()).collect();
     let count = columns.iter().map(Vec::len).max().unwrap_or(0);
     let row = |index: usize| -> Vec<String> {
@@ -173,6 +173,16 @@ pub fn read(words: &Words, fields: &[Field], filled: &Filled) -> Result<Map<Stri
         object.insert(field.name.clone(), value);
     }
     Ok(object)
+}
+
+/// The rows of a [`Kind::Rows`] field among the values that [`read`] gives.
+pub fn rows_of<'a>(values: &'a Value, table: &str) -> impl Iterator<Item = &'a Value> {
+    array(&values[table])
+}
+
+/// A text among those values; `None` if it is empty.
+pub fn cell(row: &Value, column: &str) -> Option<String> {
+    row[column].as_str().filter(|text| !text.is_empty()).map(str::to_owned)
 }
 
 /// What is wrong with a value, without the name of its field.
@@ -252,7 +262,8 @@ pub fn fill(fields: &[Field], object: &Value) -> Filled {
             Kind::Rows(columns) => {
                 for row in array(value) {
                     for column in columns {
-                        filled.push((cell(field, column), row.get(&column.value).map_or_else(String::new, plain)));
+                        filled
+                            .push((input_name(field, column), row.get(&column.value).map_or_else(String::new, plain)));
                     }
                 }
             }
@@ -350,7 +361,7 @@ fn draw_field<'a>(field: &'a Field, value: &'a str, filled: &Filled) -> Drawn<'a
             drawn.control = "rows";
             drawn.rows = self::rows(filled, field, columns);
             drawn.rows.extend((0..EMPTY_ROWS).map(|_| vec![String::new(); columns.len()]));
-            drawn.columns = columns.iter().map(|column| (cell(field, column), column.label.as_str())).collect();
+            drawn.columns = columns.iter().map(|column| (input_name(field, column), column.label.as_str())).collect();
         }
     }
     drawn

@@ -56,7 +56,7 @@ pub async fn needs<Body: MessageBody>(
     }
 }
 
-/// A waiter who types the store's address, or signs in there, may not see its first page.
+/// A waiter or an usher who types the store's address, or signs in there, may not see its first page.
 async fn own_first_page(request: &HttpRequest) -> Option<&'static str> {
     let site = request.app_data::<web::Data<Site>>().filter(|_| request.path() == "/")?;
     let visitor = request.app_data::<web::Data<Doors>>()?.visitor(request).await.ok()??;

@@ -15,7 +15,7 @@ pub enum Role {
     StoreAdmin,
     /// A web shop or an app: customers pay there.
     Shop,
-    /// Waiters and cooks. At a store, the people of the tills have this role.
+    /// Waiters, cooks and ushers. At a store, the people of the tills have this role.
     Waiter,
 }
 
@@ -42,9 +42,11 @@ impl Role {
                 Right::OperateExchange,
                 Right::ServeGuests,
                 Right::SetUpRestaurant,
+                Right::AdmitGuests,
+                Right::ManageTickets,
             ],
             Role::Shop => &[Right::ViewAccounts, Right::UseAccounts],
-            Role::Waiter => &[Right::ServeGuests],
+            Role::Waiter => &[Right::ServeGuests, Right::AdmitGuests],
         }
     }
 
@@ -167,5 +169,9 @@ rights! {
     ServeGuests: "serve guests",
     /// Change the menu, tables, printers and routes.
     SetUpRestaurant: "set up the restaurant",
+    /// Scan tickets at a gate.
+    AdmitGuests: "admit guests",
+    /// Change halls, sessions, ticket prices and gates; block and allot seats.
+    ManageTickets: "manage tickets",
     OperateNode: "operate the node",
 }

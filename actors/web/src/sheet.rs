@@ -20,6 +20,8 @@ const WIDE_CHARS: usize = 60;
 pub struct Section {
     pub title: String,
     pub note: String,
+    /// The output of a feature's own template, such as a picture.
+    pub html: String,
     /// The address to which a form sends a table file as it is. At most one on a page.
     pub upload: Option<&'static str>,
     pub filter: Option<Form>,
@@ -74,6 +76,18 @@ impl Section {
             empty: empty.to_owned(),
         };
         Section { table: Some(table), cut_at: (made.rows.len() > ROWS_SHOWN).then_some(ROWS_SHOWN), ..self }
+    }
+
+    /// Adds the line of totals to the table, if `made` has a column that is summed.
+    #[must_use]
+    pub fn totals(mut self, words: &Words, made: &report::Table) -> Section {
+        let totals = made.totals();
+        if let Some(table) = self.table.as_mut().filter(|_| totals.iter().any(Option::is_some)) {
+            table.totals =
+                totals.into_iter().map(|total| total.map_or_else(String::new, |it| it.shown(words))).collect();
+            table.totals[0] = words.say("total");
+        }
+        self
     }
 
     /// The table as files, from the same address with `format`.

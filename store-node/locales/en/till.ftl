@@ -333,6 +333,7 @@ refusal-no-such-line = there is no such line
 refusal-line-voided = the line is void already
 refusal-void-too-much = that is more than the line has
 refusal-fixed-sum = the sum is fixed by a label: void it and enter it again
+refusal-has-tickets = tickets cannot be parked: reserve the seats instead
 refusal-on-check = a check cannot change here: cancel the receipt (F9 9)
 refusal-empty-receipt = the receipt has no lines to pay for
 refusal-tender-not-taken = this till does not take this kind of payment

@@ -343,6 +343,7 @@ refusal-no-such-line = нет такой строки
 refusal-line-voided = строка уже сторнирована
 refusal-void-too-much = в строке нет столько для сторно
 refusal-fixed-sum = сумма задана этикеткой: сторно и ввод заново
+refusal-has-tickets = билеты нельзя отложить: оформите бронь
 refusal-on-check = счёт здесь не изменить: отмените чек (F9 9)
 refusal-empty-receipt = в чеке нет позиций к оплате
 refusal-tender-not-taken = этот вид оплаты касса не принимает

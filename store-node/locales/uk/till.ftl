@@ -357,6 +357,7 @@ refusal-no-such-line = немає такого рядка
 refusal-line-voided = рядок уже сторновано
 refusal-void-too-much = у рядку немає стільки для сторно
 refusal-fixed-sum = суму задано етикеткою: сторно і ввід заново
+refusal-has-tickets = квитки не можна відкласти: оформіть бронь
 refusal-on-check = рахунок тут не змінити: скасуйте чек (F9 9)
 refusal-empty-receipt = у чеку немає позицій до сплати
 refusal-tender-not-taken = такої оплати каса не приймає

@@ -29,6 +29,8 @@ use runtime::actor::{Actor, Handle, Scope};
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, StartError};
 use serde::Serialize;
+use tickets::office::Office;
+use till::TellEnds;
 use tokio::sync::{Mutex, mpsc, watch};
 
 use super::display::{Console, Display, TimedKey};
@@ -67,6 +69,8 @@ pub struct ScreenOptions {
     pub desk: Option<TillDesk>,
     /// That screen works by order numbers even if there are tables.
     pub is_counter: bool,
+    /// At a venue, what the box office's screen works with, and how it has the till print tickets.
+    pub office: Option<(Office, ActorRef<TellEnds>)>,
 }
 
 impl Default for ScreenOptions {
@@ -84,6 +88,7 @@ impl Default for ScreenOptions {
             trouble: None,
             desk: None,
             is_counter: false,
+            office: None,
         }
     }
 }

@@ -6,6 +6,7 @@ mod digits;
 mod figures;
 mod panes;
 mod table;
+mod venue;
 
 use ratatui::Frame;
 use ratatui::buffer::Buffer;
@@ -15,7 +16,7 @@ use ratatui::symbols::border;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Clear, Paragraph, Widget, Wrap};
 
-use super::model::{LightModel, Message, MessageKind, Mood, Prompt, ViewModel};
+use super::model::{Cover, LightModel, Message, MessageKind, Mood, Prompt, ViewModel};
 
 /// The smallest supported size: the default window of a terminal.
 pub const WIDTH_MIN: u16 = 80;
@@ -81,8 +82,11 @@ pub fn draw(model: &ViewModel, frame: &mut Frame<'_>) {
     let buffer = frame.buffer_mut();
     self::frame(model, area, &places, buffer);
     let over = Rect { y: area.y + 1, height: places.second_rule - area.y - 1, ..places.table };
-    match &model.panes {
-        Some(shown) => panes::draw(shown, over, buffer),
+    match &model.cover {
+        Some(Cover::Panes(shown)) => panes::draw(shown, over, buffer),
+        Some(Cover::List(shown)) => panes::pane(shown, over, buffer),
+        Some(Cover::Hall { pane, lines, cursor }) => venue::hall(pane, lines, *cursor, over, buffer),
+        Some(Cover::Answer(tone, lines)) => venue::answer(*tone, lines, over, buffer),
         None => receipt(model, area, &places, buffer),
     }
     status(model, places.status, buffer);
@@ -92,7 +96,7 @@ pub fn draw(model: &ViewModel, frame: &mut Frame<'_>) {
     }
     if let Some(shown) = &model.message {
         // A box leaves the total in sight, unless the place above it is taken by a dialog.
-        let box_end = if model.dialog.is_some() || model.panes.is_some() { places.second_rule } else { places.total.y };
+        let box_end = if model.dialog.is_some() || model.cover.is_some() { places.second_rule } else { places.total.y };
         message(shown, places.message, box_end, buffer);
     }
     if let Some(cursor) = cursor {
@@ -129,7 +133,7 @@ fn frame(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
         .title_top(Line::from(Span::styled(document, QUIET)).right_aligned())
         .title_bottom(keys(model, area.width - 2))
         .render(area, buffer);
-    for y in [places.first_rule, places.second_rule, places.third_rule].into_iter().skip(model.panes.iter().len()) {
+    for y in [places.first_rule, places.second_rule, places.third_rule].into_iter().skip(model.cover.iter().len()) {
         let line = rule(&model.training, area.width - 2);
         buffer.set_string(area.x, y, format!("{left}{line}{right}"), style);
     }

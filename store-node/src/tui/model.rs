@@ -40,7 +40,7 @@ pub struct ViewModel {
     pub change: Option<Figure>,
     pub total: Figure,
     /// Shown instead of the table and the figures.
-    pub panes: Option<[Pane; 2]>,
+    pub cover: Option<Cover>,
     /// A box over the receipt.
     pub dialog: Option<Dialog>,
     pub message: Option<Message>,
@@ -78,6 +78,29 @@ pub struct Row {
     pub voided: bool,
     pub selected: bool,
     pub last: bool,
+}
+
+/// The screen of a waiter, a box office or an usher.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Cover {
+    Panes([Pane; 2]),
+    List(Pane),
+    /// Rows of seats with their labels, in place of the pane's rows. The cursor is a line and a column.
+    Hall {
+        pane: Pane,
+        lines: Vec<(String, Vec<SeatShown>)>,
+        cursor: (usize, usize),
+    },
+    /// One large answer, and its reasons.
+    Answer(Tone, Vec<String>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SeatShown {
+    pub column: usize,
+    pub sign: char,
+    /// Of a free seat.
+    pub zone: Option<u8>,
 }
 
 /// A list that scrolls between its title and its foot.
@@ -229,7 +252,7 @@ impl ViewModel {
             last,
             change,
             total,
-            panes: None,
+            cover: None,
             dialog: dialogs::dialog(screen, view, stage, texts, now),
             message: frame::message(screen, view, texts),
             prompt: frame::prompt(screen, view, stage, texts, busy),

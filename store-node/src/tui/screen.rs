@@ -44,6 +44,7 @@ pub use count::Count;
 pub use form::{Field, FieldKind, Form, FormKind};
 pub(super) use limits::Unusual;
 pub use list::{Choices, List, Purpose};
+pub(super) use list::{by_digit, moved};
 pub use menu::{Menu, MenuRow, rows};
 pub use page::{Notice, Report};
 pub(super) use page::{Page, Question};

@@ -57,6 +57,7 @@ pub(crate) fn line(number: u32, name: &str, of: &str, price: &str) -> ReceiptLin
         points: Money::ZERO,
         off: Vec::new(),
         load: false,
+        ticket: None,
     }
 }
 

@@ -5,6 +5,7 @@ use std::cell::RefCell;
 use std::time::{Duration, Instant};
 
 use devices::sim::fault::Fault;
+use domain::ids::TillId;
 use futures_util::future::join_all;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -14,7 +15,8 @@ use tokio::time::sleep;
 
 use crate::bare::Bare;
 use crate::cafe::{Cafe, Plan, add, numbered_dishes, until};
-use crate::table::{Table, Times, memory_mb, ms, rate};
+use crate::program::{Program, free_port};
+use crate::table::{Table, Times, ms, rate};
 
 const TILLS: u32 = 10;
 const DISHES: u32 = 60;
@@ -67,6 +69,44 @@ async fn to_paper(cafe: &Cafe, printer: &str, dishes: &[&str]) -> Duration {
     pressed.elapsed()
 }
 
+/// The store server runs in a process of its own, so that tills and emulators do not count.
+pub(crate) async fn measure_memory(table: &mut Table) {
+    let mut cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::of(0, numbered_dishes(DISHES, 6)) }).await;
+    let (port, data, hq) = (free_port(), cafe.folder.path().to_owned(), cafe.chain.hq().expect("it runs").addr());
+    cafe.chain.move_store(&cafe.store, format!("ws://127.0.0.1:{port}/link")).await.expect("it stops");
+    let tills: String = (1..=TILLS).map(|till| format!("{till} = \"chain\"\n")).collect();
+    let settings = format!(
+        "roles = [\"server\"]\nproduct = \"service\"\nstore = \"S1\"\ndata = {data:?}\nlisten = \"127.0.0.1:{port}\"\n\
+         [server]\nhq = \"ws://{hq}/link\"\ntoken = \"chain\"\n[server.tills]\n{tills}"
+    );
+    let file = data.join("store.toml");
+    std::fs::write(&file, settings).expect("a file can be written");
+    let mut server =
+        Program::start("store-node", &["run", "--config", &file.to_string_lossy()], data.join("store.log"));
+    server.listens(port).await;
+    for till in 1..=TILLS {
+        cafe.chain.ensure_till(&cafe.store, TillId(till)).await.expect("the till starts");
+        cafe.open_shift(till).await;
+        cafe.sees(till, "the menu", |view| view.is_online && view.menu.dishes.len() == DISHES as usize).await;
+    }
+    let mut memory = Vec::new();
+    for _ in 0..TURNS {
+        serve(&cafe, 105, Duration::ZERO).await;
+        collect(&cafe, 3 * 1_050).await;
+        memory.push(server.memory_mib());
+    }
+    let (half, last) = (memory[memory.len() / 2 - 1], memory[memory.len() - 1]);
+    table.row(
+        "server after 21,000 orders",
+        format!("{last} MiB"),
+        format!("after half of them, {half} MiB"),
+        last as f64 / half as f64,
+    );
+    table.note(format!("after each 1,050 orders: {memory:?} MiB"));
+    server.kill();
+    cafe.close().await;
+}
+
 pub(crate) async fn measure(table: &mut Table) {
     let cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::of(TILLS, numbered_dishes(DISHES, 6)) }).await;
     let (bare, period) =
@@ -88,20 +128,18 @@ pub(crate) async fn measure(table: &mut Table) {
     }
 
     // Without a pause. Each turn is three hours of a fast-food restaurant.
-    let (began, mut memory) = (Instant::now(), Vec::new());
-    for _ in 0..TURNS {
+    let began = Instant::now();
+    for _ in 0..2 {
         serve(&cafe, 105, Duration::ZERO).await;
         collect(&cafe, 3 * 1_050).await;
-        memory.push(format!("{:.0}", memory_mb("VmRSS")));
     }
-    let hourly = rate(TURNS * 3 * 1_050, began.elapsed()) * 3_600.0;
+    let hourly = rate(2 * 3 * 1_050, began.elapsed()) * 3_600.0;
     table.row(
         "tickets, with their receipts",
         format!("{hourly:.0} an hour"),
         "a busy kitchen, 2000".to_owned(),
         hourly / 2_000.0,
     );
-    table.note(format!("all twelve nodes after each 1,050 orders: {} MB", memory.join(", ")));
 
     let mut outlets = cafe.outlets();
     outlets[0].backup = Some("s5".to_owned());

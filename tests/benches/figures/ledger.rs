@@ -132,6 +132,7 @@ pub(crate) fn receipt(store: &str, number: u64) -> Receipt {
                 points: Money::ZERO,
                 off: Vec::new(),
                 load: false,
+                ticket: None,
             }
         })
         .collect();

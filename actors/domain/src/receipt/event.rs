@@ -60,7 +60,7 @@ pub enum LineSource {
     Catalogue,
     /// The price was entered by hand.
     OpenPrice,
-    /// A label with a sum, which is final.
+    /// A label or a ticket with a sum, which is final.
     Label,
     /// A sold line is returned, at its share of the sale.
     Returned,
@@ -148,6 +148,9 @@ pub struct LineTraits {
     /// Any cashier may take the item back without a receipt, at its catalogue price.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub buy_back: bool,
+    /// The id of the ticket that the line sells or refunds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<String>,
 }
 
 impl LineTraits {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{Pool, Share};
-use crate::documents::RETAIL;
+use crate::documents::{Licence, RETAIL};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Modules {
@@ -38,6 +38,12 @@ impl Pool {
     }
 
     fn lacks<'a>(&self, modules: impl IntoIterator<Item = &'a String>) -> bool {
-        self.terms().and_then(|terms| terms.products.get(RETAIL)).is_some_and(|bought| !bought.includes(modules))
+        let Some(Licence { products, .. }) = self.terms() else { return false };
+        // A chain without shops has bought its modules with another product.
+        let with_others = |module: &String| products.values().any(|bought| bought.includes([module]));
+        match products.get(RETAIL) {
+            Some(bought) => !bought.includes(modules),
+            None => !products.is_empty() && !modules.into_iter().all(with_others),
+        }
     }
 }

@@ -191,3 +191,16 @@ fn a_module_of_the_head_office_concerns_every_store_and_a_restart_gives_no_new_g
         assert_eq!(chain.reason(), grace_ms.map(|_| Reason::NoModule));
     }
 }
+
+#[test]
+fn a_chain_without_shops_needs_its_modules_from_another_product() {
+    for (modules, is_bought) in [(None, true), (Some([].into()), false)] {
+        let mut cafes = terms(1, 1);
+        let bought = cafes.products.remove(RETAIL).unwrap();
+        cafes.products.insert("service".to_owned(), licence::documents::Entitlement { modules, ..bought });
+        let mut chain = Chain::new(&cafes);
+        chain.pool.set_modules(&["exchange".to_owned()]);
+        chain.run(0, 1);
+        assert_eq!(chain.stores[0].saved.as_ref().unwrap().1.module_grace_ms.is_none(), is_bought);
+    }
+}

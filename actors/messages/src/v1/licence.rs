@@ -45,6 +45,8 @@ pub enum Product {
     Store,
     /// Catering: all of retail, with orders and a kitchen.
     Service,
+    /// Ticketed venues: all of retail, with seats and gates.
+    Show,
 }
 
 impl Product {

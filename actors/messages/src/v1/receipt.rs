@@ -170,6 +170,9 @@ pub struct ReceiptLine {
     /// The line loads a gift card or a prepaid account, and cannot be returned.
     #[serde(default)]
     pub load: bool,
+    /// The id of the ticket that the line sells or refunds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,7 +7,7 @@ use domain::validation::Mistake;
 use messages::v1::kitchen::{OrderKind, Outlet, Printer, Route, Routing, SetRouting, Ticket, TicketId, TicketItem};
 use serde_json::{Value, json};
 use uuid::Uuid;
-use web::forms::{self, ACTION, Field, Filled, Form, Kind, button, choice, text};
+use web::forms::{self, ACTION, Field, Filled, Form, Kind, button, cell, choice, rows_of, text};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::report::Rows;
@@ -104,7 +104,6 @@ pub(super) async fn change(page: Admin, Sent(sent): Sent<Filled>) -> Result<Http
 }
 
 fn read(values: &Value) -> Result<Routing, Mistake> {
-    let cell = |row: &Value, name: &str| row[name].as_str().filter(|text| !text.is_empty()).map(str::to_owned);
     let outlet = |row: &Value| {
         let printer = cell(row, "address").map(|address| Printer {
             address: whole_address(address),
@@ -123,10 +122,9 @@ fn read(values: &Value) -> Result<Routing, Mistake> {
             stale_minutes: cell(row, "stale").map(|minutes| minutes.parse().unwrap_or(0)),
         })
     };
-    let rows = |name: &str| values[name].as_array().into_iter().flatten();
     let routing = Routing {
-        outlets: rows("outlets").map(outlet).collect(),
-        routes: rows("routes").map(route).collect::<Result<_, Mistake>>()?,
+        outlets: rows_of(values, "outlets").map(outlet).collect(),
+        routes: rows_of(values, "routes").map(route).collect::<Result<_, Mistake>>()?,
         language: cell(values, "language").unwrap_or_default(),
     };
     routing::check(&routing).map(|()| routing)

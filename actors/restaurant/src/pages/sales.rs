@@ -40,12 +40,8 @@ pub(super) async fn page(page: Page<ViewSales, Restaurant>, query: Query<Filled>
         Field::new("to", words.say("sales-to"), Kind::Day).with(to.to_string()),
     ];
     let section = Section::new(title(&report)).table(words, &table, &words.say("sales-none"), |_| None);
+    let section = if report == Report::Incidents { section } else { section.totals(words, &table) };
     let mut section = section.files(&format!("{PATH}?by={name}&from={from}&to={to}"));
     section.filter = Some(Form::get(PATH, filter, words.say("show")));
-    if let Some(shown) = section.table.as_mut().filter(|_| report != Report::Incidents) {
-        shown.totals =
-            table.totals().into_iter().map(|total| total.map_or_else(String::new, |it| it.shown(words))).collect();
-        shown.totals[0] = words.say("total");
-    }
     page.draw_sheet(&words.say("sales-title"), PATH, &Sheet { sections: vec![section], ..Sheet::default() })
 }

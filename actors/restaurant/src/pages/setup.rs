@@ -8,7 +8,7 @@ use domain::ids::ItemCode;
 use domain::validation::Mistake;
 use domain::{mistake, require};
 use serde_json::{Value, json};
-use web::forms::{self, Field, Filled, Form, Kind, button, choice, text};
+use web::forms::{self, Field, Filled, Form, Kind, button, cell, choice, rows_of, text};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::report::Rows;
@@ -99,14 +99,6 @@ fn values(setup: &Setup) -> Value {
     })
 }
 
-fn rows<'a>(values: &'a Value, table: &str) -> impl Iterator<Item = &'a Value> {
-    values[table].as_array().into_iter().flatten()
-}
-
-fn cell(row: &Value, column: &str) -> Option<String> {
-    row[column].as_str().filter(|text| !text.is_empty()).map(str::to_owned)
-}
-
 fn number<T: FromStr>(row: &Value, column: &str) -> Result<Option<T>, Mistake> {
     let read = |text: String| {
         text.replace(',', ".")
@@ -128,7 +120,7 @@ fn read_entries(values: &Value, setup: &mut Setup) -> Result<(), Mistake> {
             (cell(row, "what").unwrap_or_default(), cell(row, "station"), list(row, "groups"));
         Ok(Entry { what, station, course: number(row, "course")?, half_percent: number(row, "half")?, groups })
     };
-    setup.entries = rows(values, "entries").map(entry).collect::<Result<_, Mistake>>()?;
+    setup.entries = rows_of(values, "entries").map(entry).collect::<Result<_, Mistake>>()?;
     Ok(())
 }
 
@@ -138,8 +130,8 @@ fn read_groups(values: &Value, setup: &mut Setup) -> Result<(), Mistake> {
         let (most, free) = (number(row, "most")?.unwrap_or(least.max(1)), number(row, "free")?.unwrap_or(0));
         Ok(Group { name, least, most, free, modifiers: Vec::new() })
     };
-    setup.groups = rows(values, "groups").map(group).collect::<Result<_, Mistake>>()?;
-    for row in rows(values, "modifiers") {
+    setup.groups = rows_of(values, "groups").map(group).collect::<Result<_, Mistake>>()?;
+    for row in rows_of(values, "modifiers") {
         let name = cell(row, "group").unwrap_or_default();
         let group = setup.groups.iter_mut().find(|group| group.name == name);
         group.ok_or_else(|| mistake!("", "bad-no-group", name = name))?.modifiers.push(Modifier {
@@ -155,7 +147,7 @@ fn read_groups(values: &Value, setup: &mut Setup) -> Result<(), Mistake> {
 
 fn read_rooms(values: &Value, setup: &mut Setup) -> Result<(), Mistake> {
     setup.rooms.clear();
-    for row in rows(values, "rooms") {
+    for row in rows_of(values, "rooms") {
         let mut tables = Vec::new();
         for name in list(row, "tables") {
             let range =

@@ -55,6 +55,14 @@ impl Devices {
         Ok(TillReply::default())
     }
 
+    /// For a paper that is worthless without its QR code, which needs a receipt printer. Returns whether it came out.
+    pub(crate) async fn print_with_code(&mut self, books: &Books, slip: &Slip) -> bool {
+        let Some(printer) = &mut self.printer else { return false };
+        let document = rows::document(&slip.rows, &slip.code, books.section::<ReceiptText>().columns as usize);
+        let printed = printer.print(&document).await;
+        printed.inspect_err(|error| tracing::warn!(till = %books.settings.till, %error, "a paper waits")).is_ok()
+    }
+
     /// Opens the drawer and prints, once the receipt is stored. A restart does not repeat this.
     pub(crate) async fn hand_over(&mut self, books: &Books, reply: &TillReply) {
         let cash = |receipt: &messages::v1::receipt::Receipt| {

@@ -64,6 +64,7 @@ pub(super) fn line(number: u32, name: &str, quantity: i64, price: i64, discount:
         points: Money::ZERO,
         off: Vec::new(),
         load: false,
+        ticket: None,
     }
 }
 

@@ -67,6 +67,8 @@ right-name = { $id ->
     [OperateExchange] управление обменом
     [ServeGuests] обслуживание гостей
     [SetUpRestaurant] настройка ресторана
+    [AdmitGuests] контроль билетов
+    [ManageTickets] управление билетами
     [OperateNode] обслуживание сервера
    *[other] { $right }
 }

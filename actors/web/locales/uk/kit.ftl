@@ -67,6 +67,8 @@ right-name = { $id ->
     [OperateExchange] керування обміном
     [ServeGuests] обслуговування гостей
     [SetUpRestaurant] налаштування ресторану
+    [AdmitGuests] контроль квитків
+    [ManageTickets] керування квитками
     [OperateNode] обслуговування сервера
    *[other] { $right }
 }

@@ -5,7 +5,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::{CHECKED, Field, Filled, Kind, cell, is_checked, is_no_limit, lines, plain, rows, text, texts, value};
+use super::{
+    CHECKED, Field, Filled, Kind, input_name, is_checked, is_no_limit, lines, plain, rows, text, texts, value,
+};
 use crate::refusal::Refusal;
 use crate::sheet::Told;
 use crate::texts::{NOTHING, Words};
@@ -99,7 +101,7 @@ fn set(filled: &mut Filled, field: &Field, entries: &[String]) {
     match &field.kind {
         Kind::Words(_) => filled.extend(entries.iter().map(|word| (field.name.clone(), word.clone()))),
         Kind::Rows(columns) => {
-            let names: Vec<String> = columns.iter().map(|column| cell(field, column)).collect();
+            let names: Vec<String> = columns.iter().map(|column| input_name(field, column)).collect();
             filled.retain(|(name, _)| !names.contains(name));
             for row in entries {
                 filled.extend(names.iter().cloned().zip(row.split(CELL_SEPARATOR).map(str::to_owned)));

@@ -1,6 +1,7 @@
 //! One run of the screen, from opening the terminal to restoring it.
 
 mod serving;
+mod ticketing;
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -30,6 +31,7 @@ use crate::tui::shop::Shop;
 use crate::tui::texts::Texts;
 use crate::tui::wedge::{Wedge, character};
 use serving::Serving;
+use ticketing::Ticketing;
 
 /// Most keys and scans queued while a command is in flight: half a minute of the fastest scanning.
 const INPUTS_MAX: usize = 256;
@@ -76,6 +78,7 @@ pub(super) struct Session {
     texts: Texts,
     screen: Screen,
     serving: Option<Serving>,
+    ticketing: Option<Ticketing>,
     wedge: Wedge,
     inputs: VecDeque<Input>,
     on_its_way: Option<OnItsWay>,
@@ -108,6 +111,7 @@ impl Session {
             wedge: Wedge::new(wires.options.scanner.clone(), Instant::now()),
             finding: Finding::new(wires.options.finder.clone()),
             serving: Serving::new(&wires.options),
+            ticketing: Ticketing::new(&wires.options),
             wires,
             display,
             keys,
@@ -142,6 +146,7 @@ impl Session {
             while self.on_its_way.is_none()
                 && self.looking.is_none()
                 && !self.serving.as_ref().is_some_and(Serving::is_busy)
+                && !self.ticketing.as_ref().is_some_and(Ticketing::is_busy)
                 && let Some(input) = self.inputs.pop_front()
             {
                 if self.take(input)? {
@@ -153,6 +158,7 @@ impl Session {
             let answer = OptionFuture::from(self.on_its_way.as_mut().map(|sent| &mut sent.answer));
             let known = OptionFuture::from(self.looking.as_mut());
             let served = OptionFuture::from(self.serving.as_mut().map(Serving::next));
+            let ticket_job = OptionFuture::from(self.ticketing.as_mut().map(Ticketing::next));
             tokio::select! {
                 biased;
                 Some(answer) = answer => self.answered(answer)?,
@@ -161,6 +167,7 @@ impl Session {
                     self.inputs.push_front(Input::Known(items));
                 }
                 Some(done) = served => self.served(done)?,
+                Some(done) = ticket_job => self.ticket_job_done(done)?,
                 heard = self.keys.next() => match heard {
                     Some(heard) => self.hear(heard?)?,
                     None => return Ok(()),
@@ -288,6 +295,7 @@ impl Session {
         let scanned = matches!(input, Input::Scan(_));
         self.stale = true;
         let Some(input) = self.serve(&view, input)? else { return Ok(false) };
+        let Some(input) = self.sell_tickets(&view, input)? else { return Ok(false) };
         let action = self.screen.reduce(&view, input);
         self.act(&view, action, scanned)
     }
@@ -331,7 +339,7 @@ impl Session {
             self.scan_shown_next.get_or_insert(since);
         }
         self.stale = true;
-        let action = self.answered_to_waiter(&view, &command, answer);
+        let action = self.answered_to_box_office(&view, &command, answer);
         self.act(&view, action, false).map(drop)
     }
 
@@ -354,6 +362,7 @@ impl Session {
         let now = Local::now().fixed_offset();
         let mut model = ViewModel::of(&self.screen, &view, &self.texts, now, busy);
         self.add_waiter(&view, now, &mut model);
+        self.add_box_office(&view, &mut model);
         self.display.draw(&model)?;
         self.drawn_at = Some(Instant::now());
         self.stale = false;

@@ -14,7 +14,7 @@ pub(super) fn draw([left, right]: &[Pane; 2], area: Rect, buffer: &mut Buffer) {
     pane(right, Rect { x: divider + 2, width: area.right() - divider - 2, ..area }, buffer);
 }
 
-fn pane(pane: &Pane, area: Rect, buffer: &mut Buffer) {
+pub(super) fn pane(pane: &Pane, area: Rect, buffer: &mut Buffer) {
     let at = |y| Rect { y, height: 1, ..area };
     row(&pane.title, at(area.y), buffer);
     buffer.set_string(area.x, area.y + 1, "─".repeat(usize::from(area.width)), QUIET);
@@ -25,10 +25,12 @@ fn pane(pane: &Pane, area: Rect, buffer: &mut Buffer) {
     let in_sight = pane.rows.iter().position(|row| row.is_selected).unwrap_or(unselected);
     let from = in_sight.saturating_sub(fits / 2).min(pane.rows.len().saturating_sub(fits));
     pane.rows.iter().skip(from).take(fits).zip(area.y + 2..).for_each(|(one, y)| row(one, at(y), buffer));
-    let hidden = [("▴", from), ("▾", pane.rows.len().saturating_sub(from + fits))];
-    let hidden: String =
-        hidden.iter().filter(|(_, count)| *count > 0).map(|(sign, count)| format!(" {sign}{count}")).collect();
-    put_right(&hidden, area, 1, STRONG, buffer);
+    put_right(&hidden(&[("▴", from), ("▾", pane.rows.len().saturating_sub(from + fits))]), area, 1, STRONG, buffer);
+}
+
+/// How much is out of sight in each direction.
+pub(super) fn hidden(counts: &[(&str, usize)]) -> String {
+    counts.iter().filter(|(_, count)| *count > 0).map(|(sign, count)| format!(" {sign}{count}")).collect()
 }
 
 fn row(row: &PaneRow, area: Rect, buffer: &mut Buffer) {

@@ -49,7 +49,7 @@ impl Back {
     }
 
     /// Adds a scan to the first of its lines that has something left. False if none has.
-    pub(super) fn pick(&mut self, picked: &[ReturnLine]) -> bool {
+    pub(in crate::tui) fn pick(&mut self, picked: &[ReturnLine]) -> bool {
         let with_room = |pick: &ReturnLine| {
             let at = self.lines.iter().position(|line| line.line == pick.line && line.taken < line.left)?;
             Some((at, pick.quantity))

@@ -45,7 +45,7 @@ impl List {
 }
 
 /// The selected row after a navigation key, in a list of `count` rows.
-pub(super) fn moved(at: usize, count: usize, code: KeyCode) -> Option<usize> {
+pub(in crate::tui) fn moved(at: usize, count: usize, code: KeyCode) -> Option<usize> {
     let last = count.saturating_sub(1);
     Some(match code {
         KeyCode::Up => at.saturating_sub(1),
@@ -59,7 +59,7 @@ pub(super) fn moved(at: usize, count: usize, code: KeyCode) -> Option<usize> {
 }
 
 /// The row that a digit names: the first nine have one.
-pub(super) fn by_digit(code: KeyCode) -> Option<usize> {
+pub(in crate::tui) fn by_digit(code: KeyCode) -> Option<usize> {
     match code {
         KeyCode::Char(c) => c.to_digit(10).and_then(|digit| usize::try_from(digit).ok()?.checked_sub(1)),
         _ => None,

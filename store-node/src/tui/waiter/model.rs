@@ -118,7 +118,7 @@ impl Waiter {
             None => ([self.orders(view, now), self.tables(view)], &LIST_KEYS[..], "hint-list"),
             Some(_) => ([self.lines(view), self.menu(view)], &ORDER_KEYS[..], "hint-order"),
         };
-        model.panes = Some(panes);
+        model.cover = Some(model::Cover::Panes(panes));
         model.mode = words.say(if self.order.is_some() { "mode-order" } else { "mode-orders" });
         model.keys = keys.iter().map(|(key, text)| ((*key).to_owned(), words.say(text))).collect();
         model.dialog = self.dialog.as_ref().map(|dialog| self.dialog(view, dialog));

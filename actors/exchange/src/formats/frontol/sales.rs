@@ -226,6 +226,7 @@ fn item(line: &Line, number: u32) -> Parsed<ReceiptLine> {
         points: Money::ZERO,
         off: Vec::new(),
         load: false,
+        ticket: None,
     })
 }
 

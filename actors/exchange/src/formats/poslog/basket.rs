@@ -130,6 +130,7 @@ impl Basket {
             points: off.iter().filter(|part| part.by == OffBy::Points).map(|part| part.amount).sum(),
             off,
             load: item.attribute("ItemType") == Some("os:Load"),
+            ticket: None,
         });
         Ok(())
     }

@@ -291,6 +291,7 @@ fn line(line: &Line) -> v1::ReceiptLine {
         points: line.points(),
         off: line.off().to_vec(),
         load: line.traits.load.is_some(),
+        ticket: None,
     }
 }
 

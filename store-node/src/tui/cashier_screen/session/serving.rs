@@ -1,6 +1,5 @@
 //! The waiter's screen within a session: when it is in front, and how its effects reach the desk and the till.
 
-use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 
@@ -25,8 +24,13 @@ use crate::tui::waiter::{Effect, Waiter};
 /// What comes in a burst and is shorter was typed by a quick hand.
 const BARCODE_CHARS_MIN: usize = 8;
 
-fn is_barcode(data: &str) -> bool {
+pub(super) fn is_barcode(data: &str) -> bool {
     data.len() >= BARCODE_CHARS_MIN && data.bytes().take(4).all(|it| it.is_ascii_digit())
+}
+
+/// A burst that is no barcode, as the keys that were pressed.
+pub(super) fn typed(data: &str) -> impl Iterator<Item = Input> {
+    data.chars().map(KeyCode::Char).chain([KeyCode::Enter]).map(|code| Input::Key(code.into()))
 }
 
 pub(super) struct Serving {
@@ -111,8 +115,7 @@ impl Session {
             // Its digits would choose from the list.
             Input::Scan(data) if is_barcode(&data) && serving.waiter.is_asking() => Some(Effect::Bell),
             Input::Scan(data) => {
-                let keys = data.chars().map(KeyCode::Char).chain([KeyCode::Enter]).map(|code| Input::Key(code.into()));
-                self.inputs = keys.chain(std::mem::take(&mut self.inputs)).collect::<VecDeque<_>>();
+                self.inputs = typed(&data).chain(std::mem::take(&mut self.inputs)).collect();
                 None
             }
             Input::Early(_) => None,

@@ -1,0 +1,105 @@
+//! The signed QR code of a ticket. The format is described in `deploy/TICKETS.md`.
+//!
+//! It is Base32, because a scanner that acts as a keyboard gets letters and digits through any layout.
+
+pub(crate) mod pretix;
+
+use chrono::{DateTime, NaiveDateTime};
+use data_encoding::BASE32_NOPAD;
+use domain::ids::TillId;
+use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
+use serde::{Deserialize, Serialize};
+
+use crate::plan::{HallId, SeatNo};
+use crate::programme::SessionId;
+use crate::ticket::TicketId;
+
+const PREFIX: &str = "OS1";
+const CONTEXT: &[u8] = b"os-ticket1/";
+const PAYLOAD_BYTES: usize = 36;
+
+/// Ed25519.
+pub type PublicKey = [u8; 32];
+
+/// What a code allows: all that a gate needs to know about a ticket.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Grant {
+    pub id: TicketId,
+    /// 0 for a pass.
+    pub session: SessionId,
+    pub seat: SeatNo,
+    pub hall: HallId,
+    pub zone: u8,
+    /// 0: one entry, and another after each exit.
+    pub visits: u8,
+    /// The gate that admits it without asking.
+    pub home: Option<TillId>,
+    /// Local times, to the minute.
+    pub from: NaiveDateTime,
+    pub until: NaiveDateTime,
+}
+
+pub(crate) struct Signer(Ed25519KeyPair);
+
+impl Signer {
+    pub(crate) fn new(seed: &[u8; 32]) -> Signer {
+        Signer(Ed25519KeyPair::from_seed_unchecked(seed).expect("any 32 bytes are a seed"))
+    }
+
+    pub(crate) fn key(&self) -> PublicKey {
+        self.0.public_key().as_ref().try_into().expect("an Ed25519 public key has 32 bytes")
+    }
+
+    pub(crate) fn code(&self, grant: &Grant) -> String {
+        let minutes = |at: NaiveDateTime| u32::try_from(at.and_utc().timestamp() / 60).unwrap_or(0).to_be_bytes();
+        let payload = [
+            &self.key()[..4],
+            &grant.id.to_be_bytes(),
+            &grant.session.to_be_bytes(),
+            &grant.seat.to_be_bytes(),
+            &grant.hall.to_be_bytes(),
+            &[grant.zone, grant.visits],
+            &grant.home.map_or(u32::MAX, |till| till.0).to_be_bytes(),
+            &minutes(grant.from),
+            &minutes(grant.until),
+        ]
+        .concat();
+        let signature = self.0.sign(&[CONTEXT, &payload].concat());
+        format!("{PREFIX}{}", BASE32_NOPAD.encode(&[&payload, signature.as_ref()].concat()))
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unread {
+    /// It is not one of our codes at all.
+    Foreign,
+    UnknownKey,
+    Forged,
+}
+
+pub fn read(code: &str, keys: &[PublicKey]) -> Result<Grant, Unread> {
+    // Caps Lock must not keep a guest out.
+    let code = code.trim().to_ascii_uppercase();
+    let bytes = BASE32_NOPAD.decode(code.strip_prefix(PREFIX).ok_or(Unread::Foreign)?.as_bytes());
+    let bytes = bytes.map_err(|_| Unread::Forged)?;
+    let (payload, signature) = bytes.split_at_checked(PAYLOAD_BYTES).ok_or(Unread::Forged)?;
+    let mut keys = keys.iter().filter(|key| key[..4] == payload[..4]).peekable();
+    keys.peek().ok_or(Unread::UnknownKey)?;
+    let signed = [CONTEXT, payload].concat();
+    if !keys.any(|key| UnparsedPublicKey::new(&ED25519, key).verify(&signed, signature).is_ok()) {
+        return Err(Unread::Forged);
+    }
+    let number = |at: usize, bytes: usize| payload[at..at + bytes].iter().fold(0, |sum, it| sum << 8 | u64::from(*it));
+    let time = |at| DateTime::from_timestamp(number(at, 4) as i64 * 60, 0).unwrap_or_default().naive_utc();
+    Ok(Grant {
+        id: number(4, 8),
+        session: number(12, 4) as u32,
+        seat: number(16, 4) as u32,
+        hall: number(20, 2) as u16,
+        zone: payload[22],
+        visits: payload[23],
+        home: Some(number(24, 4) as u32).filter(|till| *till != u32::MAX).map(TillId),
+        from: time(28),
+        until: time(32),
+    })
+}

@@ -1,0 +1,63 @@
+//! Tickets that pretix has signed with its scheme 1, so that one gate admits both kinds.
+//!
+//! The text is Base64 written backwards. Its bytes are a version, the lengths of payload and signature, a protobuf
+//! payload and its Ed25519 signature.
+
+use chrono::{DateTime, TimeDelta};
+use data_encoding::BASE64;
+use prost::Message;
+use ring::signature::{ED25519, UnparsedPublicKey};
+
+use super::{Grant, PublicKey};
+use crate::Now;
+use crate::admission::Verdict;
+use crate::programme::Programme;
+
+/// How long the admission of a ticket without an end is remembered.
+const REMEMBERED: TimeDelta = TimeDelta::days(730);
+/// A SubjectPublicKeyInfo of an Ed25519 key.
+const KEY_INFO_BYTES: usize = 44;
+
+#[derive(Message)]
+struct Payload {
+    #[prost(int64, tag = "2")]
+    product: i64,
+    /// Unix times; 0 for none.
+    #[prost(int64, tag = "5")]
+    from: i64,
+    #[prost(int64, tag = "6")]
+    until: i64,
+}
+
+/// From Base64 of the key's PEM text, or of its SubjectPublicKeyInfo.
+pub(crate) fn key(text: &str) -> Option<PublicKey> {
+    let mut bytes = BASE64.decode(text.as_bytes()).ok()?;
+    if let Ok(pem) = std::str::from_utf8(&bytes) {
+        bytes = BASE64.decode(pem.lines().find(|line| !line.starts_with('-'))?.as_bytes()).ok()?;
+    }
+    bytes.last_chunk().filter(|_| bytes.len() == KEY_INFO_BYTES).copied()
+}
+
+fn parts(code: &str) -> Option<(Vec<u8>, Vec<u8>)> {
+    let bytes = BASE64.decode(&code.trim().bytes().rev().collect::<Vec<u8>>()).ok()?;
+    let [1, high, low, 0, 64, rest @ ..] = &bytes[..] else { return None };
+    let (payload, signature) = rest.split_at_checked(usize::from(u16::from_be_bytes([*high, *low])))?;
+    Some((payload.to_vec(), signature.to_vec()))
+}
+
+/// Such a ticket has no home gate: only the server admits it.
+pub(crate) fn read(code: &str, programme: &Programme, now: Now) -> Result<Grant, Verdict> {
+    let (payload, signature) = parts(code).ok_or(Verdict::NoTicket)?;
+    let has_signed = |key: PublicKey| UnparsedPublicKey::new(&ED25519, key).verify(&payload, &signature).is_ok();
+    let events: Vec<_> =
+        programme.setup.pretix.iter().filter(|event| key(&event.key).is_some_and(has_signed)).collect();
+    let read = Payload::decode(&payload[..]).ok().filter(|_| !events.is_empty()).ok_or(Verdict::Forged)?;
+    let event = events.iter().find(|event| event.products.contains(&read.product.to_string()));
+    let hall = event.and_then(|event| programme.hall_named(&event.hall)).ok_or(Verdict::WrongProduct)?;
+    let local = |seconds: i64, or: Now| {
+        let at = DateTime::from_timestamp(seconds, 0).filter(|_| seconds > 0);
+        at.map_or(or, |at| at.with_timezone(now.offset())).naive_local()
+    };
+    let (from, until) = (local(read.from, now), local(read.until, now + REMEMBERED));
+    Ok(Grant { id: crate::digest(&payload), hall, zone: u8::MAX, from, until, ..Grant::default() })
+}

@@ -1,0 +1,63 @@
+//! OpenShow: the ticket server, and its counterpart at each till and gate.
+//!
+//! Every scarce thing has one writer at a time. A seat belongs to the server's [`venue`], unless it is allotted to a
+//! till. A ticket's admission belongs to its home gate, until the server recalls it. Either changes hands only after
+//! the old writer has stored that it gave it up, so a machine that is cut off goes on with what it has.
+//!
+//! Invariants:
+//! - I-T1 A seat of a session has at most one live ticket.
+//! - I-T2 A till without its server sells only seats allotted to it, and the server sells none of those.
+//! - I-T3 A claim in payment never expires. Its till ends it, or two people write the till off.
+//! - I-T4 A sale may be reported any number of times; its tickets and their numbers stay the same.
+//! - I-T5 Every seat of a session is in exactly one [`SeatState`](seats::SeatState).
+//! - I-T6 The tickets of a till are numbered without a gap.
+//! - I-T7 A ticket is admitted once for each entry that it allows, unless an usher overrides amber.
+//! - I-T8 A gate refuses for the first reason of: signature, revoked, blocked, time, gate, already used.
+//! - I-T9 While the doors are open, a refund is paid only after the ticket's home gate has given it up.
+//! - I-T10 A new plan never drops a seat that is sold, held, reserved or allotted.
+//! - I-T11 A pass is used at most as often as it has visits.
+//!
+//! Must never: take money, or talk to a device.
+
+pub mod admission;
+pub mod best;
+pub mod code;
+pub mod counter;
+mod line;
+pub mod office;
+pub mod pages;
+pub mod plan;
+pub mod programme;
+pub mod refusal;
+pub mod reports;
+pub mod seats;
+pub mod setup;
+mod tables;
+pub mod ticket;
+pub mod tree;
+pub mod venue;
+pub mod wire;
+pub mod writer;
+
+use std::sync::LazyLock;
+
+use web::texts::{Language, Texts, Words};
+
+/// The database, in the folder of the store server and of each till.
+pub const FILE: &str = "tickets.sqlite";
+
+/// The venue's wall clock. Sessions keep their local times across a change to summer time.
+pub type Now = chrono::DateTime<chrono::FixedOffset>;
+
+static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl");
+
+/// The texts of refusals, verdicts and tickets.
+pub fn words(language: Language) -> Words {
+    Words::new(&TEXTS, language)
+}
+
+/// A number that follows from the content, for versions and ids.
+fn digest(content: &impl serde::Serialize) -> u64 {
+    let hash = blake3::hash(&messages::codec::to_body(content));
+    u64::from_be_bytes(*hash.as_bytes().first_chunk().expect("a hash has 32 bytes"))
+}

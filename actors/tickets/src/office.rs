@@ -1,0 +1,170 @@
+//! The box office of one till or gate: steps of its [`Counter`], with questions to the server between them.
+//!
+//! The counter never waits for the server, so a gate goes on giving up tickets while it waits for another gate.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use domain::ids::{ReceiptId, TillId};
+use link::bell::Bell;
+use link::requests::{self, Question, RequestError, TICKETS};
+use messages::codec::{from_body, to_body};
+use runtime::clock::Clock;
+use runtime::reference::ActorRef;
+use serde::de::DeserializeOwned;
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep, timeout};
+use uuid::Uuid;
+
+use crate::admission::{Light, Scan, Verdict};
+use crate::counter::{Counter, Ending, Judged, View, Wanted};
+use crate::programme::SessionId;
+use crate::refusal::Refusal;
+use crate::ticket::{Order, Ticket};
+use crate::venue::bookings::Booking;
+use crate::wire::{Declared, Request};
+use crate::writer::Door;
+
+/// For one request, with all its tries.
+const ANSWER_WITHIN: Duration = Duration::from_secs(4);
+const TRY_WITHIN: Duration = Duration::from_millis(1_500);
+const TRIES_MAX: usize = 8;
+/// For a gate to give up a ticket that is refunded (I-T9).
+const REVOKED_WITHIN: Duration = Duration::from_secs(5);
+/// For a gate to give up a ticket whose holder stands at another one.
+pub(crate) const RECALLED_WITHIN: Duration = Duration::from_millis(1_500);
+pub(crate) const ASK_AGAIN_AFTER: Duration = Duration::from_millis(40);
+
+#[derive(Clone)]
+pub struct Office {
+    pub till: TillId,
+    pub counter: Door<Counter>,
+    pub views: watch::Receiver<Arc<View>>,
+    pub clock: Clock,
+    pub(crate) server: ActorRef<Question>,
+    /// Rung when the server should hear from this till at once.
+    pub(crate) bell: Bell,
+}
+
+impl Office {
+    /// A step that cannot be refused.
+    pub async fn step<T: Send + 'static>(
+        &self,
+        step: impl FnOnce(&mut Counter) -> T + Send + 'static,
+    ) -> Result<T, Refusal> {
+        self.counter.run(move |counter, _| Ok(step(counter))).await
+    }
+
+    /// `T` is the answer that [`Request`] names. Without one the error is [`Refusal::NeedsServer`].
+    pub async fn ask<T: DeserializeOwned>(&self, request: &Request) -> Result<T, Refusal> {
+        let (body, deadline) = (to_body(request), Instant::now() + ANSWER_WITHIN);
+        for _ in 0..TRIES_MAX {
+            let within = TRY_WITHIN.min(deadline.saturating_duration_since(Instant::now()));
+            match requests::put(&self.server, TICKETS, body.clone(), within).await {
+                Ok(answer) => return from_body(&answer).unwrap_or(Err(Refusal::NeedsServer)),
+                Err(error) if error == RequestError::NoLine || Instant::now() >= deadline => break,
+                Err(_) => {}
+            }
+        }
+        Err(Refusal::NeedsServer)
+    }
+
+    /// Keeps [`View::map`] fresh for this session, and waits a moment for the first one.
+    pub async fn watch(&self, session: Option<SessionId>) -> Result<(), Refusal> {
+        self.step(move |counter| counter.watch(session)).await?;
+        self.bell.ring();
+        let is_there =
+            |view: &Arc<View>| !view.is_online || session.is_none() || view.map.as_ref().map(|it| it.0) == session;
+        timeout(TRY_WITHIN, self.views.clone().wait_for(is_there)).await.ok();
+        Ok(())
+    }
+
+    /// Claims the seats of an order for a receipt. Returns their tickets, which have no numbers yet.
+    pub async fn add(&self, receipt: ReceiptId, mut wanted: Wanted, order: Order) -> Result<Vec<Ticket>, Refusal> {
+        if let Order::Booking(number) = order {
+            let found: Vec<Booking> = self.ask(&Request::Bookings(number.to_string())).await?;
+            let booking = found.into_iter().find(|booking| booking.number == number).ok_or(Refusal::NoBooking)?;
+            // A ticket's id belongs to one sale, even if that is cancelled.
+            let renewed = |mut ticket: Ticket| {
+                ticket.grant.id = rand::random();
+                ticket
+            };
+            (wanted.added, wanted.booking) = (booking.tickets.into_iter().map(renewed).collect(), Some(number));
+        } else {
+            wanted.added = self.counter.run(move |counter, now| counter.price(receipt, &order, now)).await?;
+        }
+        let tickets = wanted.added.clone();
+        self.want(receipt, wanted).await.map(|()| tickets)
+    }
+
+    /// Brings the receipt's claim in line with its lines. Once that succeeds with `is_paying`, money may move.
+    pub async fn want(&self, receipt: ReceiptId, wanted: Wanted) -> Result<(), Refusal> {
+        let Some(declared) = self.counter.run(move |counter, _| counter.want(receipt, wanted)).await? else {
+            return Ok(());
+        };
+        let (began, needs_nothing) = (Instant::now(), declared.seats.is_empty() && declared.refunds.is_empty());
+        loop {
+            let is_last_try = began.elapsed() >= REVOKED_WITHIN;
+            match self.ask(&Request::Claim(Declared { is_last_try, ..declared.clone() })).await {
+                Ok(true) => break,
+                Ok(false) if !is_last_try => sleep(ASK_AGAIN_AFTER).await,
+                // The end of the receipt releases the rest.
+                _ if needs_nothing => return Ok(()),
+                answer => return Err(answer.err().unwrap_or(Refusal::NoAnswer)),
+            }
+        }
+        self.step(move |counter| counter.granted(receipt, declared.epoch)).await
+    }
+
+    pub async fn end(&self, receipt: ReceiptId, ending: Ending) -> Result<(), Refusal> {
+        let till = self.till;
+        let ended = self.counter.run(move |counter, now| {
+            counter.end(till, receipt, ending, now);
+            Ok(())
+        });
+        ended.await.inspect(|()| self.bell.ring())
+    }
+
+    fn new_scan(&self, is_exit: bool) -> Scan {
+        let gate = self.views.borrow().gate(self.till).map_or_else(|| format!("#{}", self.till), str::to_owned);
+        Scan { nonce: Uuid::now_v7(), at: self.clock.now().naive_local(), gate, is_exit }
+    }
+
+    pub async fn scan(&self, code: &str, is_exit: bool) -> Verdict {
+        let (till, code, scan) = (self.till, code.to_owned(), self.new_scan(is_exit));
+        let (text, new) = (code.clone(), scan.clone());
+        let alone = match self.counter.run(move |counter, now| Ok(counter.judge(till, &text, &new, now))).await {
+            Ok(Judged::Here(verdict)) => {
+                self.bell.ring();
+                return verdict;
+            }
+            Ok(Judged::Elsewhere(verdict)) => verdict,
+            Err(_) => Verdict::NoLine,
+        };
+        let (began, request) = (Instant::now(), Request::Scan { code: code.clone(), scan: scan.clone() });
+        let verdict = loop {
+            // A line that is known to be dead must not keep a queue waiting.
+            let is_online = self.views.borrow().is_online;
+            match if is_online { self.ask(&request).await } else { Err(Refusal::NeedsServer) } {
+                Ok(Verdict::HomeAway(_)) if began.elapsed() < RECALLED_WITHIN => sleep(ASK_AGAIN_AFTER).await,
+                Ok(verdict) => break verdict,
+                Err(_) => return alone,
+            }
+        };
+        if verdict.light() == Light::Green {
+            let remembered = self.counter.run(move |counter, now| {
+                counter.remember(&code, scan, now);
+                Ok(())
+            });
+            remembered.await.ok();
+        }
+        verdict
+    }
+
+    /// The usher lets a guest pass on amber. If the ticket was used elsewhere, the server reports an incident.
+    pub async fn wave_through(&self, code: &str, is_exit: bool) -> Verdict {
+        let (code, scan) = (code.to_owned(), self.new_scan(is_exit));
+        let verdict = self.counter.run(move |counter, now| Ok(counter.wave_through(&code, scan, now))).await;
+        verdict.unwrap_or(Verdict::NoLine)
+    }
+}

@@ -1,0 +1,93 @@
+//! A hall as a picture whose seats can be chosen by mouse, finger or keyboard. `plan.js` keeps their states fresh.
+
+use std::collections::BTreeSet;
+
+use askama::Template;
+use web::forms::{Filled, text};
+use web::refusal::Refusal;
+use web::texts::Words;
+
+use crate::plan::{Plan, Seat, SeatNo};
+use crate::seats::{SeatMap, SeatState};
+use crate::setup::Setup;
+
+/// The hidden input that has the chosen seats.
+pub(super) const SEATS: &str = "seats";
+const MARGIN: i32 = 44;
+/// A row's label stands this far left of its first seat, if there is room.
+const LABEL_OFFSET: i32 = 26;
+
+#[derive(Template)]
+#[template(path = "plan.html")]
+pub(super) struct Picture<'a> {
+    pub(super) words: &'a Words,
+    pub(super) plan: &'a Plan,
+    /// Where the states come from, and what they are now. Without it seats cannot be chosen.
+    pub(super) live: Option<(String, SeatMap)>,
+    /// Those in the legend.
+    pub(super) states: &'a [SeatState],
+    /// Whether seats that are not free can be chosen too.
+    pub(super) is_for_manager: bool,
+    /// With the scale whose prices are shown.
+    pub(super) prices: Option<(&'a Setup, &'a str)>,
+    /// What a refused form had chosen.
+    pub(super) chosen: &'a str,
+}
+
+impl Picture<'_> {
+    pub(super) fn html(&self) -> Result<String, Refusal> {
+        self.render().map_err(Refusal::failed)
+    }
+
+    fn seats(&self) -> impl Iterator<Item = (SeatNo, &Seat)> {
+        self.plan.runs.iter().flatten().map(|number| (*number, &self.plan.seats[*number as usize]))
+    }
+
+    /// Left, top, width and height.
+    fn frame(&self) -> [i32; 4] {
+        let points =
+            || self.seats().map(|(_, it)| (it.x, it.y)).chain(self.plan.captions.iter().map(|it| (it.x, it.y)));
+        let span = |of: fn((i32, i32)) -> i32| {
+            let least = points().map(of).min().unwrap_or(0) - MARGIN;
+            (least, points().map(of).max().unwrap_or(0) + MARGIN - least)
+        };
+        let ((left, width), (top, height)) = (span(|it| it.0), span(|it| it.1));
+        [left, top, width, height]
+    }
+
+    fn row_labels(&self) -> Vec<(i32, i32, &str)> {
+        let cell = |x: i32, y: i32| (x.div_euclid(LABEL_OFFSET / 2), y.div_euclid(LABEL_OFFSET / 2));
+        let taken: BTreeSet<_> = self.seats().map(|(_, seat)| cell(seat.x, seat.y)).collect();
+        let is_clear = |(x, y)| (-1..=1).all(|down| (-1..=0).all(|right| !taken.contains(&(x + right, y + down))));
+        let firsts: Vec<&Seat> = self.plan.runs.iter().map(|run| &self.plan.seats[run[0] as usize]).collect();
+        let firsts = firsts.chunk_by(|a, b| (&a.row, a.y) == (&b.row, b.y)).map(|row| row[0]);
+        let labels = firsts.map(|seat| (seat.x - LABEL_OFFSET, seat.y, seat.row.as_str()));
+        labels.filter(|(x, y, _)| is_clear(cell(*x, *y))).collect()
+    }
+
+    fn label(&self, seat: &Seat) -> String {
+        let place =
+            self.words.with("seat-label", [("row", seat.row.as_str().into()), ("seat", seat.number.as_str().into())]);
+        format!("{} {place}, {}", self.plan.section_of(seat), self.plan.zone_of(seat).name).trim_start().to_owned()
+    }
+
+    /// The colour of each zone that has seats, and its name with its size and prices.
+    fn zones(&self) -> Vec<(&str, String)> {
+        let zone = |(at, zone): (usize, &'_ crate::plan::Zone)| {
+            let count = self.plan.seats.iter().filter(|it| !it.is_removed && usize::from(it.zone) == at).count();
+            let tariffs = self.prices.map(|(setup, scale)| setup.tariffs(scale, &zone.name));
+            let prices = tariffs.iter().flatten().map(|it| format!("{} {}", it.tariff, self.words.money(it.price)));
+            let prices = match prices.collect::<Vec<_>>().join(", ") {
+                _ if tariffs.is_none() => self.words.count(count),
+                prices if prices.is_empty() => self.words.say("not-for-sale"),
+                prices => prices,
+            };
+            (count > 0).then(|| (self.plan.zones[at].colour.as_str(), format!("{}: {prices}", zone.name)))
+        };
+        self.plan.zones.iter().enumerate().filter_map(zone).collect()
+    }
+}
+
+pub(super) fn chosen(sent: &Filled) -> BTreeSet<SeatNo> {
+    text(sent, SEATS).split(',').filter_map(|seat| seat.parse().ok()).collect()
+}

@@ -1,0 +1,98 @@
+//! The ushers' page: a scanner or the phone's camera, one large answer, and its reason. It needs the server.
+
+use actix_web::HttpResponse;
+use actix_web::http::header::{HeaderName, HeaderValue};
+use actix_web::web::{Json, Payload, Query};
+use askama::Template;
+use serde::Deserialize;
+use serde_json::json;
+use tokio::time::{Instant, sleep};
+use uuid::Uuid;
+use web::page::Page;
+use web::refusal::Refusal;
+use web::rights::AdmitGuests;
+use web::texts::Words;
+
+use super::Answer;
+use crate::admission::{Scan, Verdict};
+use crate::office::{ASK_AGAIN_AFTER, RECALLED_WITHIN};
+use crate::plan::NAME_CHARS_MAX;
+use crate::tree::TicketServer;
+
+pub(super) const PATH: &str = "/gate";
+/// Of a camera's picture, which comes as a square of one byte for each pixel.
+const FRAME_SIDE_MAX: usize = 720;
+
+type Usher = Page<AdmitGuests, TicketServer>;
+
+#[derive(Template)]
+#[template(path = "gate.html")]
+struct GatePage<'a> {
+    words: &'a Words,
+    gates: Vec<&'a str>,
+    no_line: [String; 2],
+}
+
+pub(super) async fn page(page: Usher) -> Answer {
+    let (words, programme) = (&page.words, page.run(&page.words, |venue, _| Ok(venue.programme())).await?);
+    let gates = programme.setup.gates.iter().map(|gate| gate.name.as_str()).collect();
+    let body = GatePage { words, gates, no_line: Verdict::NoLine.said(words) };
+    let mut answer = page.draw(&words.say("gate-title"), PATH, &body)?;
+    let policy = HeaderValue::from_static("camera=(self), microphone=(), geolocation=()");
+    answer.headers_mut().insert(HeaderName::from_static("permissions-policy"), policy);
+    Ok(answer)
+}
+
+#[derive(Deserialize)]
+pub(super) struct Scanned {
+    code: String,
+    #[serde(default)]
+    gate: String,
+    #[serde(default)]
+    is_exit: bool,
+    /// The usher overrides amber.
+    #[serde(default)]
+    is_waved: bool,
+}
+
+pub(super) async fn scan(page: Usher, Json(Scanned { code, gate, is_exit, is_waved }): Json<Scanned>) -> Answer {
+    let gate = if gate.is_empty() { &page.visitor.name } else { &gate }.chars().take(NAME_CHARS_MAX).collect();
+    let (scan, began) =
+        (Scan { nonce: Uuid::now_v7(), at: page.clock.now().naive_local(), gate, is_exit }, Instant::now());
+    let (verdict, found) = loop {
+        let (code, scan) = (code.clone(), scan.clone());
+        let judged = page.run(&page.words, move |venue, now| {
+            let verdict = if is_waved { venue.wave_through(&code, scan, now) } else { venue.scan(&code, scan, now) };
+            let found = venue.find(&code, now).ok().filter(|_| verdict != Verdict::NoTicket);
+            Ok((verdict, found))
+        });
+        match judged.await? {
+            (Verdict::HomeAway(_), _) if began.elapsed() < RECALLED_WITHIN => sleep(ASK_AGAIN_AFTER).await,
+            judged => break judged,
+        }
+    };
+    let [answer, reason] = verdict.said(&page.words);
+    let ticket = found
+        .map(|found| found.sold.ticket)
+        .map(|it| it.name() + &it.age.map(|age| format!(", {age}+")).unwrap_or_default());
+    Ok(HttpResponse::Ok()
+        .json(json!({ "light": verdict.light(), "answer": answer, "reason": reason, "ticket": ticket })))
+}
+
+#[derive(Deserialize)]
+pub(super) struct Frame {
+    side: usize,
+}
+
+/// Finds the QR code in a picture. It is done here because most browsers cannot.
+pub(super) async fn frame(_: Usher, Query(Frame { side }): Query<Frame>, body: Payload) -> Answer {
+    let pixels = body.to_bytes_limited(FRAME_SIDE_MAX * FRAME_SIDE_MAX).await.ok().and_then(Result::ok);
+    let pixels = pixels.filter(|pixels| side > 0 && side.checked_mul(side) == Some(pixels.len()));
+    let pixels = pixels
+        .ok_or_else(|| Refusal::bad_request(format!("A picture is a square of up to {FRAME_SIDE_MAX} pixels.")))?;
+    let code = actix_web::web::block(move || {
+        let mut picture = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| pixels[y * side + x]);
+        picture.detect_grids().iter().find_map(|grid| Some(grid.decode().ok()?.1))
+    });
+    Ok(HttpResponse::Ok().json(code.await.ok().flatten()))
+}

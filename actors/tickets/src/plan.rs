@@ -1,0 +1,215 @@
+//! The plan of a hall: its seats, their price zones, and which of them are neighbours.
+//!
+//! A seat keeps its number through all versions of a plan, and so does a zone: removed ones stay as gaps. Sessions and
+//! tickets therefore never have to be rewritten.
+
+pub mod drawn;
+pub mod pretix;
+
+use std::collections::BTreeMap;
+
+use domain::require;
+use domain::validation::{Mistake, is_plain};
+use serde::{Deserialize, Serialize};
+
+/// An index into [`Plan::seats`].
+pub type SeatNo = u32;
+pub type HallId = u16;
+
+/// Of one hall, with standing places and the gaps of removed seats.
+pub const SEATS_MAX: usize = 50_000;
+const ZONES_MAX: usize = 100;
+/// Of a row's or a seat's label.
+const LABEL_CHARS_MAX: usize = 16;
+pub(crate) const NAME_CHARS_MAX: usize = 80;
+/// Coordinates are pixels, and a seat is 20 wide.
+pub(crate) const EXTENT_MAX: i32 = 100_000;
+/// For zones that bring no colour.
+const COLOURS: [&str; 6] = ["#2e9e8a", "#e0a100", "#7a6fe0", "#d8638a", "#3f8fd6", "#8aa83a"];
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Seat {
+    /// The same in every version of the plan.
+    pub id: u64,
+    pub section: u16,
+    pub row: String,
+    /// Empty for a standing place.
+    pub number: String,
+    pub zone: u8,
+    pub x: i32,
+    pub y: i32,
+    pub is_removed: bool,
+}
+
+impl Seat {
+    pub fn is_standing(&self) -> bool {
+        self.number.is_empty()
+    }
+
+    pub fn is_drawn(&self) -> bool {
+        !self.is_removed && !self.is_standing()
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Zone {
+    /// What the imported file or the drawing calls it.
+    pub key: String,
+    /// What prices, tickets and people call it.
+    pub name: String,
+    /// "#rrggbb".
+    pub colour: String,
+}
+
+/// A word on the plan, such as "Stage". Without text it is the line of a screen or a stage.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Caption {
+    pub text: String,
+    pub x: i32,
+    pub y: i32,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Plan {
+    pub sections: Vec<String>,
+    pub zones: Vec<Zone>,
+    pub seats: Vec<Seat>,
+    /// Seats side by side, from one aisle to the next.
+    pub runs: Vec<Vec<SeatNo>>,
+    pub captions: Vec<Caption>,
+}
+
+/// A plan as it was imported or drawn. The `section` and `zone` of its seats index its own lists.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Draft {
+    pub(crate) sections: Vec<String>,
+    pub(crate) zones: Vec<Zone>,
+    pub(crate) rows: Vec<Vec<Seat>>,
+    pub(crate) captions: Vec<Caption>,
+    /// Keys of texts, each with the seats or names that it is about.
+    pub warnings: Vec<(String, Vec<String>)>,
+}
+
+/// General admission: a zone without seats.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Standing {
+    pub zone: String,
+    pub places: u32,
+}
+
+/// All that a plan is built from.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Design {
+    pub name: String,
+    pub draft: Draft,
+    /// What the draft was drawn from; empty if it was imported.
+    pub drawing: Vec<drawn::Row>,
+    pub standing: Vec<Standing>,
+    /// Names of zones, by their keys.
+    pub names: BTreeMap<String, String>,
+}
+
+/// The index of the first that `is_it`, or of `new` at the end.
+fn place_in<T>(list: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce() -> T) -> usize {
+    list.iter().position(is_it).unwrap_or_else(|| {
+        list.push(new());
+        list.len() - 1
+    })
+}
+
+impl Plan {
+    pub fn seat(&self, seat: SeatNo) -> Option<&Seat> {
+        self.seats.get(seat as usize).filter(|seat| !seat.is_removed)
+    }
+
+    pub fn zone_of(&self, seat: &Seat) -> &Zone {
+        &self.zones[usize::from(seat.zone)]
+    }
+
+    pub fn capacity(&self) -> usize {
+        self.seats.iter().filter(|seat| !seat.is_removed).count()
+    }
+
+    /// Empty unless the hall has several sections.
+    pub fn section_of(&self, seat: &Seat) -> &str {
+        if self.sections.len() > 1 && !seat.is_standing() { &self.sections[usize::from(seat.section)] } else { "" }
+    }
+
+    /// "Balcony C-12", or the zone of a standing place.
+    pub fn name_of(&self, seat: SeatNo) -> String {
+        match self.seats.get(seat as usize) {
+            Some(seat) if seat.is_standing() => self.zone_of(seat).name.clone(),
+            Some(seat) => format!("{} {}-{}", self.section_of(seat), seat.row, seat.number).trim_start().to_owned(),
+            None => String::new(),
+        }
+    }
+
+    /// The next version of this plan.
+    pub(crate) fn redesigned(&self, Design { draft, standing, names, .. }: &Design) -> Result<Plan, Mistake> {
+        let count = draft.rows.iter().map(Vec::len).sum::<usize>();
+        let count = standing.iter().fold(count, |count, it| count.saturating_add(it.places as usize));
+        require!(count > 0, "", "bad-no-seats");
+        require!(count <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
+        let mut plan = Plan { runs: Vec::new(), captions: draft.captions.clone(), ..self.clone() };
+        plan.seats.iter_mut().for_each(|seat| seat.is_removed = true);
+        let mut numbers: BTreeMap<u64, usize> = self.seats.iter().map(|seat| seat.id).zip(0..).collect();
+        let mut put = |plan: &mut Plan, seat: Seat| {
+            let number = *numbers.entry(seat.id).or_insert(plan.seats.len());
+            plan.seats.resize(plan.seats.len().max(number + 1), Seat { is_removed: true, ..Seat::default() });
+            let is_new = std::mem::replace(&mut plan.seats[number], seat).is_removed;
+            require!(is_new, "", "bad-seat-twice", name = plan.name_of(number as SeatNo));
+            Ok(number as SeatNo)
+        };
+        let zones: Vec<u8> = draft.zones.iter().map(|zone| plan.zone(zone, names)).collect::<Result<_, _>>()?;
+        let sections: Vec<usize> =
+            draft.sections.iter().map(|name| place_in(&mut plan.sections, |it| it == name, || name.clone())).collect();
+        require!(plan.sections.len() <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
+        for row in &draft.rows {
+            let mut placed = Vec::new();
+            for seat in row {
+                for label in [&seat.row, &seat.number].into_iter().filter(|label| !label.is_empty()) {
+                    require!(is_plain(label, LABEL_CHARS_MAX), "", "bad-name", name = label, max = LABEL_CHARS_MAX);
+                }
+                let (zone, section) = (zones[usize::from(seat.zone)], sections[usize::from(seat.section)] as u16);
+                placed.push((put(&mut plan, Seat { zone, section, ..seat.clone() })?, seat));
+            }
+            plan.runs.extend(runs(placed));
+        }
+        for Standing { zone: name, places } in standing {
+            let zone = plan.zone(&Zone { key: name.clone(), name: name.clone(), colour: String::new() }, names)?;
+            for place in 0..*places {
+                put(&mut plan, Seat { id: crate::digest(&(name, place)), zone, ..Seat::default() })?;
+            }
+        }
+        require!(plan.seats.len() <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
+        Ok(plan)
+    }
+
+    fn zone(&mut self, zone: &Zone, names: &BTreeMap<String, String>) -> Result<u8, Mistake> {
+        let at = place_in(&mut self.zones, |it| it.key == zone.key, Zone::default);
+        let name = names.get(&zone.key).unwrap_or(&zone.name).clone();
+        require!(at < ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
+        require!(is_plain(&name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
+        let colour = if zone.colour.is_empty() { COLOURS[at % COLOURS.len()] } else { &zone.colour };
+        self.zones[at] = Zone { key: zone.key.clone(), name, colour: colour.to_owned() };
+        Ok(at as u8)
+    }
+}
+
+fn distance_squared(a: &Seat, b: &Seat) -> i64 {
+    i64::from(a.x - b.x).pow(2) + i64::from(a.y - b.y).pow(2)
+}
+
+/// Orders a row along its axis, and breaks it at aisles: gaps of more than one and a half usual ones.
+fn runs(mut row: Vec<(SeatNo, &Seat)>) -> Vec<Vec<SeatNo>> {
+    let farthest = |from: &Seat| row.iter().map(|(_, seat)| *seat).max_by_key(|seat| distance_squared(from, seat));
+    let Some(one) = row.first().and_then(|(_, first)| farthest(first)) else { return Vec::new() };
+    let other = farthest(one).unwrap_or(one);
+    let (from, to) = if (one.x, one.y) < (other.x, other.y) { (one, other) } else { (other, one) };
+    row.sort_by_key(|(_, it)| i64::from(it.x) * i64::from(to.x - from.x) + i64::from(it.y) * i64::from(to.y - from.y));
+    let mut gaps: Vec<i64> = row.windows(2).map(|pair| distance_squared(pair[0].1, pair[1].1)).collect();
+    gaps.sort_unstable();
+    let usual = gaps.get(gaps.len().saturating_sub(1) / 2).copied().unwrap_or_default();
+    let runs = row.chunk_by(|a, b| 4 * distance_squared(a.1, b.1) <= 9 * usual);
+    runs.map(|run| run.iter().map(|(number, _)| *number).collect()).collect()
+}

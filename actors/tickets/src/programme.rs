@@ -1,0 +1,80 @@
+//! What every till and gate keeps a copy of: the set-up, the coming sessions, the halls' names and the tills' keys.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use chrono::NaiveDateTime;
+use serde::{Deserialize, Serialize};
+
+use crate::Now;
+use crate::code::PublicKey;
+use crate::plan::HallId;
+use crate::refusal::{Refusal, ensure};
+use crate::setup::Setup;
+
+/// From 1.
+pub type SessionId = u32;
+
+/// Times are the venue's local ones.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Session {
+    pub show: String,
+    pub hall: HallId,
+    pub starts: NaiveDateTime,
+    pub ends: NaiveDateTime,
+    pub scale: String,
+    /// For seasons.
+    pub series: String,
+    pub is_cancelled: bool,
+}
+
+impl Session {
+    /// Latecomers and museum visitors buy after the start.
+    pub fn is_on_sale(&self, now: Now) -> bool {
+        !self.is_cancelled && now.naive_local() < self.ends
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HallHead {
+    pub name: String,
+    /// Of its plan.
+    pub version: u64,
+    pub zones: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Programme {
+    pub version: u64,
+    pub setup: Arc<Setup>,
+    pub sessions: BTreeMap<SessionId, Session>,
+    pub halls: BTreeMap<HallId, HallHead>,
+    pub keys: Vec<PublicKey>,
+}
+
+impl Programme {
+    pub fn on_sale(&self, id: SessionId, now: Now) -> Result<&Session, Refusal> {
+        let session = self.sessions.get(&id).ok_or(Refusal::NoSession)?;
+        ensure(session.is_on_sale(now), Refusal::NotOnSale).map(|()| session)
+    }
+
+    /// The sessions that are on sale, the earliest first.
+    pub fn coming(&self, now: Now) -> Vec<(SessionId, &Session)> {
+        let mut coming: Vec<_> =
+            self.sessions.iter().filter(|(_, it)| it.is_on_sale(now)).map(|(id, it)| (*id, it)).collect();
+        coming.sort_by_key(|(_, session)| (session.starts, session.hall));
+        coming
+    }
+
+    pub fn hall_name(&self, hall: HallId) -> &str {
+        self.halls.get(&hall).map_or("", |hall| &hall.name)
+    }
+
+    pub fn hall_named(&self, name: &str) -> Option<HallId> {
+        self.halls.iter().find(|(_, hall)| hall.name == name).map(|(id, _)| *id)
+    }
+
+    pub(crate) fn zone_name(&self, hall: HallId, zone: u8) -> &str {
+        self.halls.get(&hall).and_then(|hall| hall.zones.get(usize::from(zone))).map_or("", |name| name)
+    }
+}

@@ -1,0 +1,76 @@
+//! The states of a session's seats.
+
+use domain::ids::TillId;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::plan::SeatNo;
+use crate::programme::SessionId;
+use crate::ticket::TicketId;
+
+pub type SeatRef = (SessionId, SeatNo);
+pub type BookingNo = u32;
+
+/// Who a seat is kept for. It outlasts a claim, and ends with the sale.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Mark {
+    Blocked,
+    Allotted(TillId),
+    /// An agent's.
+    Quota(String),
+    Reserved(BookingNo),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Taker {
+    Claim(Uuid),
+    Ticket(TicketId),
+}
+
+/// A free seat has the default, which is not stored.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Slot {
+    pub(crate) mark: Option<Mark>,
+    pub(crate) taker: Option<Taker>,
+}
+
+/// In a [`SeatMap`] each is the first letter of its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::VariantArray, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+pub enum SeatState {
+    Free,
+    Held,
+    Paying,
+    Sold,
+    Reserved,
+    Blocked,
+    Allotted,
+    Quota,
+}
+
+impl SeatState {
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    pub(crate) fn letter(self) -> char {
+        char::from(self.name().as_bytes()[0])
+    }
+}
+
+/// A letter for each seat of a plan; "-" for one that was removed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SeatMap(pub String);
+
+impl SeatMap {
+    pub fn state(&self, seat: SeatNo) -> Option<SeatState> {
+        let letter = char::from(*self.0.as_bytes().get(seat as usize)?);
+        <SeatState as strum::VariantArray>::VARIANTS.iter().copied().find(|state| state.letter() == letter)
+    }
+
+    pub fn count(&self, state: SeatState) -> usize {
+        self.0.matches(state.letter()).count()
+    }
+}

@@ -1,0 +1,248 @@
+//! What a manager sets once: shows, prices, refund rules, seasons, passes and gates. Things refer to each other by name.
+
+use std::collections::BTreeSet;
+
+use chrono::{NaiveDateTime, TimeDelta};
+use domain::ids::TillId;
+use domain::limits::AMOUNT_MAX;
+use domain::money::Money;
+use domain::require;
+use domain::validation::{Mistake, is_plain};
+use domain::vat::VatRate;
+use serde::{Deserialize, Serialize};
+
+use crate::plan::NAME_CHARS_MAX;
+use crate::programme::Session;
+use crate::ticket::TICKETS_MAX;
+
+const ROWS_MAX: usize = 1_000;
+const MINUTES_MAX: u32 = 7 * 24 * 60;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Show {
+    pub name: String,
+    pub minutes: u32,
+    pub vat: VatRate,
+    /// Printed as "16+".
+    pub age: Option<u8>,
+    /// The film's distribution certificate, for the box-office export.
+    #[serde(default)]
+    pub certificate: String,
+    /// The name of its refund rules. Without any, all is refunded until the start.
+    #[serde(default)]
+    pub rules: String,
+}
+
+/// A seat that no price of its session's scale fits is not for sale.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Price {
+    pub scale: String,
+    /// Empty: every zone that has no price of its own in this scale.
+    #[serde(default)]
+    pub zone: String,
+    pub tariff: String,
+    pub price: Money,
+    /// For groups: the least number of tickets at this tariff for one session in one receipt.
+    pub least: Option<u32>,
+}
+
+/// From `days` calendar days before the session's day, `percent` is refunded.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefundRule {
+    pub rules: String,
+    pub days: u32,
+    pub percent: u32,
+}
+
+/// One seat in several sessions, for one price.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Season {
+    pub name: String,
+    pub price: Money,
+    /// How many sessions of each series, as "3 Opera".
+    pub sessions: Vec<String>,
+    /// Empty: any.
+    #[serde(default)]
+    pub zone: String,
+}
+
+impl Season {
+    /// Series with their counts. What cannot be read is left out, and refused by [`Setup::check`].
+    pub fn groups(&self) -> Vec<(&str, u32)> {
+        let groups = self.sessions.iter().filter_map(|text| text.split_once(' '));
+        groups.filter_map(|(count, series)| Some((series.trim(), count.parse().ok().filter(|it| *it > 0)?))).collect()
+    }
+}
+
+/// Visits without a seat or a session.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pass {
+    pub name: String,
+    pub price: Money,
+    pub vat: VatRate,
+    pub visits: u8,
+    /// From the day of the sale, which is the first.
+    pub days: u32,
+    pub hall: String,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Gate {
+    pub name: String,
+    /// The machine that stands there and can work without a line. `None`: ushers use the page.
+    pub till: Option<u32>,
+    /// Halls and zones; empty for all.
+    #[serde(default)]
+    pub admits: Vec<String>,
+}
+
+impl Gate {
+    pub fn till(&self) -> Option<TillId> {
+        self.till.map(TillId)
+    }
+
+    pub(crate) fn admits(&self, hall: &str, zone: &str) -> bool {
+        self.admits.is_empty() || self.admits.iter().any(|name| name == hall || name == zone)
+    }
+}
+
+/// An event in pretix whose signed tickets the gates accept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pretix {
+    /// As pretix's interface gives it.
+    pub key: String,
+    /// Ids of the products that admit.
+    pub products: Vec<String>,
+    pub hall: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Setup {
+    pub shows: Vec<Show>,
+    pub prices: Vec<Price>,
+    pub refunds: Vec<RefundRule>,
+    pub seasons: Vec<Season>,
+    pub passes: Vec<Pass>,
+    pub gates: Vec<Gate>,
+    pub pretix: Vec<Pretix>,
+    /// How long seats in an open receipt are held, until its payment begins.
+    pub hold_minutes: u32,
+    /// Reservations and agents' quotas end this long before the start.
+    pub release_minutes: u32,
+    pub doors_minutes: u32,
+    /// How much of a session the public page may reserve; 0 closes the page.
+    pub public_percent: u32,
+}
+
+impl Default for Setup {
+    fn default() -> Setup {
+        Setup {
+            shows: Vec::new(),
+            prices: Vec::new(),
+            refunds: Vec::new(),
+            seasons: Vec::new(),
+            passes: Vec::new(),
+            gates: Vec::new(),
+            pretix: Vec::new(),
+            hold_minutes: 10,
+            release_minutes: 30,
+            doors_minutes: 45,
+            public_percent: 0,
+        }
+    }
+}
+
+fn within(name: &str, number: u32, least: u32, most: u32) -> Result<(), Mistake> {
+    require!((least..=most).contains(&number), "", "bad-range", name = name, given = number, min = least, max = most);
+    Ok(())
+}
+
+fn priced(name: &str, price: Money) -> Result<(), Mistake> {
+    let is_right = (Money::ZERO..=AMOUNT_MAX).contains(&price);
+    require!(is_right, "", "bad-range", name = name, given = price, min = 0, max = AMOUNT_MAX);
+    Ok(())
+}
+
+pub(crate) fn named(name: &str) -> Result<(), Mistake> {
+    require!(is_plain(name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
+    Ok(())
+}
+
+fn distinct(names: impl Iterator<Item = String>) -> Result<(), Mistake> {
+    let mut seen = BTreeSet::new();
+    for name in names {
+        require!(seen.len() < ROWS_MAX, "", "bad-many-rows", max = ROWS_MAX);
+        require!(seen.insert(name.clone()), "", "bad-twice", name = name);
+    }
+    Ok(())
+}
+
+impl Setup {
+    pub fn show(&self, name: &str) -> Option<&Show> {
+        self.shows.iter().find(|show| show.name == name)
+    }
+
+    /// The tariffs of a zone, the usual one first.
+    pub fn tariffs(&self, scale: &str, zone: &str) -> Vec<&Price> {
+        let of = |zone: &str| self.prices.iter().filter(|it| it.scale == scale && it.zone == zone).collect::<Vec<_>>();
+        Some(of(zone)).filter(|own| !own.is_empty()).unwrap_or_else(|| of(""))
+    }
+
+    /// In per cent, `days` calendar days before the session's day.
+    pub fn refund(&self, show: &Show, days: i64) -> u32 {
+        let rules = self.refunds.iter().filter(|rule| rule.rules == show.rules && i64::from(rule.days) <= days);
+        rules.max_by_key(|rule| rule.days).map_or(if show.rules.is_empty() { 100 } else { 0 }, |rule| rule.percent)
+    }
+
+    /// When the session's reservations and quotas end.
+    pub fn released(&self, session: &Session) -> NaiveDateTime {
+        session.starts - TimeDelta::minutes(self.release_minutes.into())
+    }
+
+    pub fn gate_at(&self, till: TillId) -> Option<&Gate> {
+        self.gates.iter().find(|gate| gate.till() == Some(till))
+    }
+
+    pub(crate) fn check(&self) -> Result<(), Mistake> {
+        distinct(self.shows.iter().map(|it| it.name.clone()))?;
+        distinct(self.prices.iter().map(|it| format!("{}, {}, {}", it.scale, it.zone, it.tariff)))?;
+        distinct(self.refunds.iter().map(|it| format!("{}, {}", it.rules, it.days)))?;
+        distinct(self.seasons.iter().map(|it| it.name.clone()).chain(self.passes.iter().map(|it| it.name.clone())))?;
+        distinct(self.gates.iter().map(|it| it.name.clone()))?;
+        distinct(self.gates.iter().filter_map(|it| it.till.map(|till| till.to_string())))?;
+        for Show { name, minutes, rules, certificate, .. } in &self.shows {
+            named(name).and(within(name, *minutes, 1, MINUTES_MAX))?;
+            Some(certificate).filter(|it| !it.is_empty()).map_or(Ok(()), |it| named(it))?;
+            require!(
+                rules.is_empty() || self.refunds.iter().any(|it| it.rules == *rules),
+                "",
+                "bad-unknown",
+                name = rules
+            );
+        }
+        for Price { scale, tariff, price, least, .. } in &self.prices {
+            named(scale).and(named(tariff)).and(priced(tariff, *price))?;
+            within(tariff, least.unwrap_or(1), 1, TICKETS_MAX as u32)?;
+        }
+        for RefundRule { rules, percent, .. } in &self.refunds {
+            named(rules).and(within(rules, *percent, 0, 100))?;
+        }
+        for season @ Season { name, price, sessions, .. } in &self.seasons {
+            let groups = season.groups();
+            require!(!groups.is_empty() && groups.len() == sessions.len(), "", "bad-season", name = name);
+            distinct(groups.iter().map(|(series, _)| (*series).to_owned()))?;
+            named(name).and(priced(name, *price))?;
+            within(name, groups.iter().fold(0, |sum, (_, count)| count.saturating_add(sum)), 1, 100)?;
+        }
+        for Pass { name, price, visits, days, .. } in &self.passes {
+            named(name).and(priced(name, *price)).and(within(name, (*visits).into(), 1, 100))?;
+            within(name, *days, 1, 3_660)?;
+        }
+        self.gates.iter().try_for_each(|gate| named(&gate.name))?;
+        require!(self.pretix.iter().all(|it| crate::code::pretix::key(&it.key).is_some()), "", "bad-key");
+        let minutes = [(self.hold_minutes, 1), (self.release_minutes, 0), (self.doors_minutes, 0)];
+        minutes.into_iter().try_for_each(|(minutes, least)| within("min", minutes, least, MINUTES_MAX))?;
+        within("%", self.public_percent, 0, 100)
+    }
+}

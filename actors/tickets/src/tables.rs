@@ -1,0 +1,102 @@
+//! Maps that know which of their rows have changed, so that no change can be left out of a commit.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Deref, DerefMut};
+
+use messages::codec::to_body;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// What a [`Writer`](crate::writer::Writer) stores. Keys and rows are MessagePack.
+pub trait Stored {
+    /// The rows that changed since the last call; `None` for one that was removed.
+    fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)>;
+    fn load(&mut self, key: &[u8], row: &[u8]) -> Result<(), rmp_serde::decode::Error>;
+}
+
+#[derive(Debug, PartialEq)]
+pub(crate) struct Table<K, V> {
+    rows: BTreeMap<K, V>,
+    changed: BTreeSet<K>,
+}
+
+impl<K, V> Default for Table<K, V> {
+    fn default() -> Table<K, V> {
+        Table { rows: BTreeMap::new(), changed: BTreeSet::new() }
+    }
+}
+
+impl<K, V> Deref for Table<K, V> {
+    type Target = BTreeMap<K, V>;
+    fn deref(&self) -> &BTreeMap<K, V> {
+        &self.rows
+    }
+}
+
+impl<K: Ord + Copy, V> Table<K, V> {
+    pub(crate) fn insert(&mut self, key: K, row: V) -> Option<V> {
+        self.changed.insert(key);
+        self.rows.insert(key, row)
+    }
+
+    pub(crate) fn remove(&mut self, key: K) -> Option<V> {
+        self.rows.remove(&key).inspect(|_| self.changed.extend([key]))
+    }
+
+    pub(crate) fn get_mut(&mut self, key: K) -> Option<&mut V> {
+        self.rows.get_mut(&key).inspect(|_| self.changed.extend([key]))
+    }
+
+    pub(crate) fn or_insert(&mut self, key: K, new: impl FnOnce() -> V) -> &mut V {
+        self.changed.insert(key);
+        self.rows.entry(key).or_insert_with(new)
+    }
+
+    pub(crate) fn retain(&mut self, stays: impl Fn(K, &V) -> bool) {
+        let gone = self.rows.extract_if(.., |key, row| !stays(*key, row));
+        self.changed.extend(gone.map(|(key, _)| key));
+    }
+}
+
+impl<K: Ord + Serialize + DeserializeOwned, V: Serialize + DeserializeOwned> Stored for Table<K, V> {
+    fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)> {
+        let changed = std::mem::take(&mut self.changed).into_iter();
+        changed.map(|key| (to_body(&key), self.rows.get(&key).map(to_body))).collect()
+    }
+
+    fn load(&mut self, key: &[u8], row: &[u8]) -> Result<(), rmp_serde::decode::Error> {
+        self.rows.insert(rmp_serde::from_slice(key)?, rmp_serde::from_slice(row)?);
+        Ok(())
+    }
+}
+
+/// A table of one row. Any mutable access counts as a change.
+#[derive(Debug, Default, PartialEq)]
+pub(crate) struct One<V> {
+    row: V,
+    is_changed: bool,
+}
+
+impl<V> Deref for One<V> {
+    type Target = V;
+    fn deref(&self) -> &V {
+        &self.row
+    }
+}
+
+impl<V> DerefMut for One<V> {
+    fn deref_mut(&mut self) -> &mut V {
+        self.is_changed = true;
+        &mut self.row
+    }
+}
+
+impl<V: Serialize + DeserializeOwned> Stored for One<V> {
+    fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)> {
+        Vec::from_iter(std::mem::take(&mut self.is_changed).then(|| (to_body(&()), Some(to_body(&self.row)))))
+    }
+
+    fn load(&mut self, _: &[u8], row: &[u8]) -> Result<(), rmp_serde::decode::Error> {
+        rmp_serde::from_slice(row).map(|row| self.row = row)
+    }
+}

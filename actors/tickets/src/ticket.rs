@@ -1,0 +1,248 @@
+//! A ticket: what is asked for at a till, what that comes to, and what is printed.
+
+use chrono::{NaiveDateTime, NaiveTime, TimeDelta};
+use domain::allocation::spread;
+use domain::ids::{ReceiptId, TillId};
+use domain::money::Money;
+use domain::vat::VatRate;
+use messages::v1::till::Slip;
+use serde::{Deserialize, Serialize};
+use web::texts::Words;
+
+use crate::Now;
+use crate::code::Grant;
+use crate::plan::{Plan, SeatNo};
+use crate::programme::{Programme, SessionId};
+use crate::refusal::{Refusal, ensure};
+use crate::seats::{BookingNo, SeatRef};
+
+/// Random, and never printed: people use the number.
+pub type TicketId = u64;
+
+/// In one receipt or reservation.
+pub const TICKETS_MAX: usize = 500;
+const ORDER_PREFIX: &str = "tickets:";
+
+/// What to add to a receipt. It reaches the till as a scanned code, so screens and scripts use the same way.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Order {
+    /// Each seat with its tariff; an empty one is the zone's first.
+    Seats {
+        session: SessionId,
+        seats: Vec<(SeatNo, String)>,
+    },
+    Season {
+        name: String,
+        sessions: Vec<SessionId>,
+        seats: Vec<SeatNo>,
+    },
+    Pass(String),
+    Booking(BookingNo),
+}
+
+impl Order {
+    pub fn code(&self) -> String {
+        format!("{ORDER_PREFIX}{}", serde_json::json!(self))
+    }
+
+    pub fn read(code: &str) -> Option<Order> {
+        serde_json::from_str(code.strip_prefix(ORDER_PREFIX)?).ok()
+    }
+}
+
+/// What a ticket gets when its receipt closes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Issue {
+    /// The series of its number.
+    pub till: TillId,
+    pub number: u64,
+    pub receipt: ReceiptId,
+    pub at: NaiveDateTime,
+    /// After discounts and points.
+    pub paid: Money,
+    pub code: String,
+}
+
+/// It carries its own texts, since plans and prices change after the sale.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ticket {
+    pub grant: Grant,
+    pub title: String,
+    pub age: Option<u8>,
+    pub hall: String,
+    pub starts: NaiveDateTime,
+    /// Or the zone, in a hall of one section.
+    pub section: String,
+    /// Both are empty for a standing place and a pass.
+    pub row: String,
+    pub seat: String,
+    pub tariff: String,
+    pub price: Money,
+    pub vat: VatRate,
+    /// The name of its home gate.
+    pub gate: String,
+    /// A receipt needs at least this many tickets with this key: those of a group, or of a season.
+    pub bundle: Option<(u64, u32)>,
+}
+
+/// "2026-01-31 19:00".
+pub fn moment(words: &Words, at: NaiveDateTime) -> String {
+    format!("{} {}", words.day(at.date()), at.format("%H:%M"))
+}
+
+/// A ticket's id on a line of a receipt.
+pub fn key(id: TicketId) -> String {
+    format!("{id:016x}")
+}
+
+pub fn read_key(key: &str) -> Option<TicketId> {
+    TicketId::from_str_radix(key, 16).ok()
+}
+
+impl Ticket {
+    pub fn place(&self) -> Option<SeatRef> {
+        (self.grant.session > 0).then_some((self.grant.session, self.grant.seat))
+    }
+
+    /// "Hamlet, 31.01 19:00, C-12, Adult": for a line of a receipt, and for incidents.
+    pub fn name(&self) -> String {
+        let seat = if self.seat.is_empty() { self.section.clone() } else { format!("{}-{}", self.row, self.seat) };
+        match self.place() {
+            Some(_) => format!("{seat} {}, {}, {}", self.tariff, self.starts.format("%d.%m %H:%M"), self.title),
+            None => self.title.clone(),
+        }
+    }
+
+    /// What is printed, and shown to cashiers and ushers.
+    pub fn rows(&self, words: &Words) -> Vec<(String, String)> {
+        let age = self.age.map(|age| format!("{age}+")).unwrap_or_default();
+        let when = match self.place() {
+            Some(_) => (moment(words, self.starts), String::new()),
+            None => (words.say("ticket-until"), words.day((self.grant.until - TimeDelta::minutes(1)).date())),
+        };
+        let visits = Some(self.grant.visits).filter(|it| *it > 0).map(|it| it.to_string()).unwrap_or_default();
+        let facts = [("row", &self.row), ("seat", &self.seat), ("visits", &visits), ("gate", &self.gate)];
+        let facts = facts.into_iter().filter(|(_, value)| !value.is_empty());
+        let hall = [self.hall.as_str(), &self.section].into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>();
+        let head = [(self.title.clone(), age), when, (hall.join(", "), String::new())];
+        head.into_iter().chain(facts.map(|(key, value)| (words.say(&format!("ticket-{key}")), value.clone()))).collect()
+    }
+
+    pub fn slip(&self, issue: &Issue, is_copy: bool, words: &Words) -> Slip {
+        let kind = if is_copy { words.say("ticket-copy") } else { words.say("ticket") };
+        let mut rows = vec![(kind, format!("{}-{}", issue.till, issue.number))];
+        rows.extend(self.rows(words));
+        rows.push((self.tariff.clone(), issue.paid.to_string()));
+        Slip { rows, code: issue.code.clone() }
+    }
+
+    /// Gives it an id, and one of the terminals that admit it as its home.
+    fn homed(mut self, programme: &Programme, among: u64) -> Ticket {
+        let zone = programme.zone_name(self.grant.hall, self.grant.zone);
+        let gates = programme.setup.gates.iter().filter(|gate| gate.till.is_some() && gate.admits(&self.hall, zone));
+        let gate = gates.clone().nth(among as usize % gates.count().max(1));
+        (self.grant.id, self.grant.home) = (rand::random(), gate.and_then(|gate| gate.till()));
+        Ticket { gate: gate.map(|gate| gate.name.clone()).unwrap_or_default(), ..self }
+    }
+}
+
+/// Prices seats. Tickets with the same `party` get the same gate, so that a family stays together.
+pub(crate) struct Pricing<'a> {
+    pub(crate) programme: &'a Programme,
+    pub(crate) plan: &'a dyn Fn(SessionId) -> Option<&'a Plan>,
+    pub(crate) party: u64,
+    pub(crate) now: Now,
+}
+
+impl Pricing<'_> {
+    pub(crate) fn seat(&self, (id, number): SeatRef, tariff: &str) -> Result<Ticket, Refusal> {
+        let (setup, session) = (&self.programme.setup, self.programme.on_sale(id, self.now)?);
+        let (show, plan) = setup.show(&session.show).zip((self.plan)(id)).ok_or(Refusal::NoSession)?;
+        let seat = plan.seat(number).ok_or(Refusal::NoSeat)?;
+        let zone = &plan.zone_of(seat).name;
+        let price = setup.tariffs(&session.scale, zone).into_iter().find(|it| tariff.is_empty() || it.tariff == tariff);
+        let price = price.ok_or_else(|| Refusal::NoPrice(format!("{zone} {tariff}").trim_end().to_owned()))?;
+        let (from, until) = (session.starts - TimeDelta::minutes(setup.doors_minutes.into()), session.ends);
+        let ticket = Ticket {
+            grant: Grant {
+                session: id,
+                seat: number,
+                hall: session.hall,
+                zone: seat.zone,
+                from,
+                until,
+                ..Grant::default()
+            },
+            title: show.name.clone(),
+            age: show.age,
+            hall: self.programme.hall_name(session.hall).to_owned(),
+            starts: session.starts,
+            section: Some(plan.section_of(seat)).filter(|it| !it.is_empty()).unwrap_or(zone).to_owned(),
+            row: seat.row.clone(),
+            seat: seat.number.clone(),
+            tariff: price.tariff.clone(),
+            price: price.price,
+            vat: show.vat,
+            gate: String::new(),
+            bundle: price.least.map(|least| (crate::digest(&(id, &price.tariff)), least)),
+        };
+        Ok(ticket.homed(self.programme, self.party))
+    }
+
+    /// A ticket for each session, with an equal share of the price.
+    pub(crate) fn season(&self, name: &str, sessions: &[SessionId], seat: SeatNo) -> Result<Vec<Ticket>, Refusal> {
+        let season = self.programme.setup.seasons.iter().find(|it| it.name == name);
+        let season = season.ok_or_else(|| Refusal::NoPrice(name.to_owned()))?;
+        let chosen: Vec<_> =
+            sessions.iter().map(|id| self.programme.on_sale(*id, self.now)).collect::<Result<_, _>>()?;
+        let groups = season.groups();
+        for (series, count) in &groups {
+            let has = chosen.iter().filter(|it| it.series == *series && it.hall == chosen[0].hall).count();
+            ensure(has == *count as usize, Refusal::SeasonNeeds((*series).to_owned(), *count))?;
+        }
+        ensure(groups.iter().map(|(_, count)| *count as usize).sum::<usize>() == chosen.len(), Refusal::NoSession)?;
+        let shares = spread(season.price, &vec![Money::from_minor(1); sessions.len()]);
+        let bundle = Some((rand::random(), sessions.len() as u32));
+        let ticket = |(session, price): (&SessionId, Money)| {
+            let ticket = self.seat((*session, seat), "")?;
+            let zone = self.programme.zone_name(ticket.grant.hall, ticket.grant.zone);
+            ensure(season.zone.is_empty() || season.zone == zone, Refusal::NoPrice(format!("{zone} {name}")))?;
+            Ok(Ticket { tariff: name.to_owned(), price, bundle, ..ticket })
+        };
+        sessions.iter().zip(shares).map(ticket).collect()
+    }
+
+    pub(crate) fn pass(&self, name: &str) -> Result<Ticket, Refusal> {
+        let pass = self.programme.setup.passes.iter().find(|it| it.name == name);
+        let found = pass.and_then(|pass| Some((pass, self.programme.hall_named(&pass.hall)?)));
+        let (pass, hall) = found.ok_or_else(|| Refusal::NoPrice(name.to_owned()))?;
+        let from = self.now.date_naive().and_time(NaiveTime::MIN);
+        let until = from + TimeDelta::days(pass.days.into());
+        let ticket = Ticket {
+            grant: Grant { hall, zone: u8::MAX, visits: pass.visits, from, until, ..Grant::default() },
+            title: name.to_owned(),
+            age: None,
+            hall: pass.hall.clone(),
+            starts: from,
+            section: String::new(),
+            row: String::new(),
+            seat: String::new(),
+            tariff: name.to_owned(),
+            price: pass.price,
+            vat: pass.vat,
+            gate: String::new(),
+            bundle: None,
+        };
+        Ok(ticket.homed(self.programme, self.party))
+    }
+}
+
+/// Refuses a part of a season, and a group that is too small for its tariff.
+pub(crate) fn check_bundles(tickets: &[Ticket]) -> Result<(), Refusal> {
+    tickets.iter().try_for_each(|ticket| {
+        let Some((_, least)) = ticket.bundle else { return Ok(()) };
+        let count = tickets.iter().filter(|it| it.bundle == ticket.bundle).count();
+        ensure(count >= least as usize, Refusal::TooFew(ticket.tariff.clone(), least))
+    })
+}

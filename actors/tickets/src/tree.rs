@@ -1,0 +1,113 @@
+//! OpenShow's children in the tree of a store server, and in that of a till.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use domain::ids::TillId;
+use futures_util::future::BoxFuture;
+use link::apply::{Peer, PeerRole};
+use link::bell::Bell;
+use link::requests::{Answer, Question, TICKETS};
+use migrations::database::Database;
+use program::feature::Host;
+use runtime::chore::Chore;
+use runtime::clock::Clock;
+use runtime::node::Tree;
+use runtime::reference::ActorRef;
+use runtime::spec::{ChildSpec, Strategy};
+use serde::Deserialize;
+use tokio::sync::watch;
+
+use crate::counter::Counter;
+use crate::line::Line;
+use crate::office::Office;
+use crate::refusal::Refusal;
+use crate::venue::Venue;
+use crate::writer::Door;
+
+const TICK_EVERY: Duration = Duration::from_secs(1);
+const TOKEN_CHARS_MIN: usize = 16;
+
+/// The section `[tickets]` of a store server.
+#[derive(Clone, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Settings {
+    /// The token of each agent, by name.
+    pub agents: BTreeMap<String, String>,
+}
+
+/// How a running ticket server is reached.
+#[derive(Clone)]
+pub struct TicketServer {
+    pub venue: Door<Venue>,
+    /// For reports.
+    pub database: Database,
+    pub clock: Clock,
+    /// The hashes of their tokens, by name.
+    pub(crate) agents: Arc<BTreeMap<String, blake3::Hash>>,
+}
+
+/// `database` has the schema of `TicketsMigrator`. The error is a sentence about the settings.
+pub fn grow(host: &mut Host, database: Database) -> Result<TicketServer, String> {
+    let Settings { agents } = host.sections.get().cloned().unwrap_or_default();
+    if let Some((name, _)) = agents.iter().find(|(_, token)| token.len() < TOKEN_CHARS_MIN) {
+        return Err(format!("[tickets.agents] {name} needs a token of at least {TOKEN_CHARS_MIN} characters"));
+    }
+    let agents = Arc::new(agents.into_iter().map(|(name, token)| (name, blake3::hash(token.as_bytes()))).collect());
+    let (tree, clock) = (host.tree.group("tickets", Strategy::OneForOne), host.clock.clone());
+    let venue: Door<Venue> =
+        Door::grow(tree, ["tickets/server", "ticket_server"], database.clone(), clock.clone(), |_| {});
+    let ticked = venue.clone();
+    tree.child(Chore::spec("tickets/expiry", TICK_EVERY, TICK_EVERY, async move || {
+        let tick = ticked.run(|venue, now| {
+            venue.tick(now);
+            Ok(())
+        });
+        tick.await.map_err(|refusal: Refusal| refusal.code())
+    }));
+    host.answer = Arc::new(Machines { venue: venue.clone(), next: host.answer.clone() });
+    Ok(TicketServer { venue, database, clock, agents })
+}
+
+/// Takes the requests of tills and gates off the link.
+struct Machines {
+    venue: Door<Venue>,
+    /// Answers the requests of other features.
+    next: Arc<dyn Answer>,
+}
+
+impl Answer for Machines {
+    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        if type_id != TICKETS {
+            return self.next.answer(from, type_id, body);
+        }
+        Box::pin(async move {
+            let till = from.name.rsplit('/').next().and_then(|number| number.parse().ok()).map(TillId);
+            let till = till.filter(|_| from.role == PeerRole::Till).ok_or("only a till sells tickets")?;
+            let request = messages::codec::from_body(&body).map_err(|error| error.to_string())?;
+            let answer = self.venue.run(move |venue, now| Ok(venue.answer(till, request, now))).await;
+            answer.map_err(|refusal| refusal.code().to_owned())
+        })
+    }
+}
+
+/// `server` is the till's uplink.
+pub fn grow_office(
+    tree: &mut Tree,
+    till: TillId,
+    database: Database,
+    clock: &Clock,
+    server: ActorRef<Question>,
+) -> Office {
+    let (tree, (publish, views)) = (tree.group("tickets", Strategy::OneForOne), watch::channel(Arc::default()));
+    let counter =
+        Door::grow(tree, ["tickets/counter", "ticket_counter"], database, clock.clone(), move |counter: &Counter| {
+            let view = Arc::new(counter.view());
+            publish.send_if_modified(|shown| std::mem::replace(shown, view) != *shown);
+        });
+    let office = Office { till, counter, views, clock: clock.clone(), server, bell: Bell::new() };
+    let own = office.clone();
+    tree.child(ChildSpec::of("tickets/line", "ticket_line", move || Line { office: own.clone(), task: None }));
+    office
+}

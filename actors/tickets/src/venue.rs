@@ -1,0 +1,272 @@
+//! The ticket server's state and rules. Each method is one step of its [`Door`](crate::writer::Door).
+//!
+//! A step checks everything before it changes anything. Sessions and their tickets stay here until [`KEPT`] after
+//! their end, for late refunds; after that only the reports have them.
+
+pub mod bookings;
+mod claims;
+mod gates;
+mod marks;
+pub mod planning;
+pub mod sales;
+mod sync;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use chrono::TimeDelta;
+use domain::ids::TillId;
+use sea_orm::Statement;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+use crate::Now;
+use crate::admission::Usage;
+use crate::code::PublicKey;
+use crate::plan::{Design, HallId, Plan};
+use crate::programme::{HallHead, Programme, Session, SessionId};
+use crate::refusal::Refusal;
+use crate::reports::Log;
+use crate::seats::{BookingNo, Mark, SeatMap, SeatRef, SeatState, Slot, Taker};
+use crate::setup::Setup;
+use crate::tables::{One, Stored, Table};
+use crate::ticket::TicketId;
+use crate::writer::State;
+use bookings::Booking;
+use claims::Claim;
+pub use marks::Holdings;
+use sales::Sold;
+
+/// Documents that excuse a visitor may follow within 14 days.
+pub const KEPT: TimeDelta = TimeDelta::days(15);
+const SWEEP_EVERY: TimeDelta = TimeDelta::minutes(1);
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Hall {
+    pub design: Design,
+    pub plan: Arc<Plan>,
+    pub version: u64,
+}
+
+/// A till or a gate, as the server knows it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct Machine {
+    /// The last is in use. A machine that has lost its database makes a new one.
+    keys: Vec<PublicKey>,
+    /// The version of its allotment.
+    allotment: u64,
+    /// Allotted seats that it must give back, each with the version that first left it out.
+    recalled: BTreeMap<SeatRef, u64>,
+    /// See [`Report::gate`](crate::wire::Report::gate).
+    gate: (u64, bool),
+    /// Who has asked to write it off.
+    write_off: Option<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct Counters {
+    session: SessionId,
+    booking: BookingNo,
+    /// Of usages and allotments.
+    version: u64,
+    /// The highest ticket number of each till.
+    numbers: BTreeMap<TillId, u64>,
+}
+
+#[derive(Debug, Default)]
+pub struct Venue {
+    setup: One<Arc<Setup>>,
+    counters: One<Counters>,
+    halls: Table<HallId, Arc<Hall>>,
+    sessions: Table<SessionId, Session>,
+    seats: Table<SeatRef, Slot>,
+    claims: Table<Uuid, Claim>,
+    /// When claims and bookings ended, in Unix milliseconds: a late copy of a request must not revive one.
+    ended: Table<Uuid, i64>,
+    bookings: Table<BookingNo, Booking>,
+    tickets: Table<TicketId, Sold>,
+    usages: Table<TicketId, Usage>,
+    machines: Table<TillId, Machine>,
+    // The rest is not stored.
+    programme: Arc<Programme>,
+    /// How many seats of each session are not free.
+    taken: BTreeMap<SessionId, u32>,
+    /// Usages by their home gates and versions.
+    changes: BTreeMap<(TillId, u64), TicketId>,
+    /// The version up to which each gate has stored its usages, and has reported all that it did before.
+    acknowledged: BTreeMap<TillId, u64>,
+    swept: Option<Now>,
+    log: Log,
+}
+
+impl State for Venue {
+    fn tables(&mut self) -> Vec<(&'static str, &mut dyn Stored)> {
+        vec![
+            ("setup", &mut self.setup),
+            ("counters", &mut self.counters),
+            ("hall", &mut self.halls),
+            ("session", &mut self.sessions),
+            ("seat", &mut self.seats),
+            ("claim", &mut self.claims),
+            ("ended", &mut self.ended),
+            ("booking", &mut self.bookings),
+            ("ticket", &mut self.tickets),
+            ("usage", &mut self.usages),
+            ("machine", &mut self.machines),
+        ]
+    }
+
+    fn loaded(&mut self, now: Now) {
+        self.index();
+        self.publish(now);
+    }
+
+    fn statements(&mut self) -> Vec<Statement> {
+        std::mem::take(&mut self.log).statements()
+    }
+
+    fn observe(&self) -> Value {
+        json!({
+            "sessions": self.sessions.len(),
+            "claims": self.claims.len(),
+            "bookings": self.bookings.len(),
+            "tickets": self.tickets.len(),
+        })
+    }
+}
+
+impl Venue {
+    fn index(&mut self) {
+        self.taken.clear();
+        self.seats.keys().for_each(|(session, _)| *self.taken.entry(*session).or_default() += 1);
+        let homed = self.usages.values().filter_map(|it| Some(((it.grant.home?, it.version), it.grant.id)));
+        self.changes = homed.collect();
+    }
+
+    fn programme_of(&self, setup: &Arc<Setup>, now: Now) -> Programme {
+        let head = |Hall { design, plan, version }: &Hall| HallHead {
+            name: design.name.clone(),
+            version: *version,
+            zones: plan.zones.iter().map(|zone| zone.name.clone()).collect(),
+        };
+        // By days, so that the tills do not fetch it again after every session.
+        let sessions = self.sessions.iter().filter(|(_, session)| session.ends.date() >= now.date_naive());
+        let programme = Programme {
+            version: 0,
+            setup: setup.clone(),
+            sessions: sessions.map(|(id, session)| (*id, session.clone())).collect(),
+            halls: self.halls.iter().map(|(id, hall)| (*id, head(hall))).collect(),
+            keys: self.machines.values().flat_map(|machine| machine.keys.clone()).collect(),
+        };
+        Programme { version: crate::digest(&programme), ..programme }
+    }
+
+    fn publish(&mut self, now: Now) {
+        self.programme = Arc::new(self.programme_of(&self.setup, now));
+    }
+
+    fn next_version(&mut self) -> u64 {
+        self.counters.version += 1;
+        self.counters.version
+    }
+
+    pub fn programme(&self) -> Arc<Programme> {
+        self.programme.clone()
+    }
+
+    pub fn halls(&self) -> BTreeMap<HallId, Arc<Hall>> {
+        self.halls.clone()
+    }
+
+    /// With the number of seats that are not free.
+    pub fn sessions(&self) -> impl Iterator<Item = (SessionId, &Session, u32)> {
+        self.sessions.iter().map(|(id, session)| (*id, session, self.taken.get(id).copied().unwrap_or(0)))
+    }
+
+    pub fn session(&self, id: SessionId) -> Result<(&Session, &Arc<Plan>), Refusal> {
+        let session = self.sessions.get(&id).ok_or(Refusal::NoSession)?;
+        Ok((session, &self.halls.get(&session.hall).ok_or(Refusal::NoSession)?.plan))
+    }
+
+    fn slots(&self, session: SessionId) -> impl Iterator<Item = (&SeatRef, &Slot)> {
+        self.seats.range((session, 0)..=(session, u32::MAX))
+    }
+
+    fn state_of(&self, slot: &Slot) -> SeatState {
+        match (slot.taker, &slot.mark) {
+            (Some(Taker::Ticket(_)), _) => SeatState::Sold,
+            (Some(Taker::Claim(id)), _) if self.claims.get(&id).is_some_and(|it| it.declared.is_paying) => {
+                SeatState::Paying
+            }
+            (Some(Taker::Claim(_)), _) => SeatState::Held,
+            (None, Some(Mark::Blocked)) => SeatState::Blocked,
+            (None, Some(Mark::Allotted(_))) => SeatState::Allotted,
+            (None, Some(Mark::Quota(_))) => SeatState::Quota,
+            (None, Some(Mark::Reserved(_))) => SeatState::Reserved,
+            (None, None) => SeatState::Free,
+        }
+    }
+
+    pub fn map(&self, session: SessionId) -> Result<SeatMap, Refusal> {
+        let seats = &self.session(session)?.1.seats;
+        let mut letters: Vec<char> = seats.iter().map(|it| if it.is_removed { '-' } else { 'f' }).collect();
+        for ((_, seat), slot) in self.slots(session).filter(|((_, seat), _)| !seats[*seat as usize].is_removed) {
+            letters[*seat as usize] = self.state_of(slot).letter();
+        }
+        Ok(SeatMap(letters.into_iter().collect()))
+    }
+
+    fn slot(&self, seat: SeatRef) -> Slot {
+        self.seats.get(&seat).cloned().unwrap_or_default()
+    }
+
+    /// Refuses a seat that does not exist, or whose slot is not one that `may_take`.
+    fn check_seat(&self, seat: SeatRef, may_take: impl FnOnce(Slot) -> bool) -> Result<(), Refusal> {
+        let plan = self.session(seat.0)?.1;
+        plan.seat(seat.1).ok_or(Refusal::NoSeat)?;
+        if may_take(self.slot(seat)) { Ok(()) } else { Err(Refusal::SeatTaken(plan.name_of(seat.1))) }
+    }
+
+    /// Every change of a seat goes through here, and into its history.
+    fn put(&mut self, seat: SeatRef, slot: Slot, who: &str, now: Now) {
+        self.log.seat(now, seat, self.state_of(&slot), who);
+        let is_taken = slot != Slot::default();
+        let was_taken = if is_taken { self.seats.insert(seat, slot) } else { self.seats.remove(seat) }.is_some();
+        let taken = self.taken.entry(seat.0).or_default();
+        *taken = *taken + u32::from(is_taken) - u32::from(was_taken);
+    }
+
+    /// Ends what has run out. To be called every second or so.
+    pub fn tick(&mut self, now: Now) {
+        self.expire_claims(now);
+        if self.swept.is_some_and(|swept| (now - swept).abs() < SWEEP_EVERY) {
+            return;
+        }
+        self.expire_bookings(now);
+        if self.swept.replace(now).is_none_or(|swept| swept.date_naive() != now.date_naive()) {
+            self.forget_old(now);
+        }
+    }
+
+    fn forget_old(&mut self, now: Now) {
+        let oldest = now.naive_local() - KEPT;
+        self.sessions.retain(|_, session| session.ends > oldest);
+        let live: BTreeSet<SessionId> = self.sessions.keys().copied().collect();
+        self.seats.retain(|(session, _), _| live.contains(&session));
+        self.tickets.retain(|_, sold| sold.ticket.grant.until > oldest);
+        self.usages.retain(|_, usage| usage.grant.until > oldest);
+        self.ended.retain(|_, at_ms| *at_ms > (now - TimeDelta::days(1)).timestamp_millis());
+        for till in Vec::from_iter(self.machines.keys().copied()) {
+            self.machines.or_insert(till, Machine::default).recalled.retain(|(session, _), _| live.contains(session));
+        }
+        self.loaded(now);
+    }
+}
+
+/// A till in a seat's history.
+fn who(till: TillId) -> String {
+    format!("#{till}")
+}

@@ -1,0 +1,186 @@
+//! Reservations: seats that are kept under a name, at today's price, until they are paid for at a till.
+
+use std::collections::BTreeSet;
+
+use chrono::NaiveDateTime;
+use domain::validation::is_plain;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::Venue;
+use crate::Now;
+use crate::best::best;
+use crate::plan::{NAME_CHARS_MAX, SeatNo, Zone};
+use crate::programme::SessionId;
+use crate::refusal::{Refusal, ensure};
+use crate::seats::{BookingNo, Mark, Slot};
+use crate::setup::Price;
+use crate::ticket::{Pricing, TICKETS_MAX, Ticket, check_bundles};
+
+/// In one order of the public page.
+pub const PUBLIC_SEATS_MAX: usize = 10;
+const FOUND_MAX: usize = 9;
+/// So that the first ones are not taken for a count of seats or a row.
+const NUMBERS_FROM: BookingNo = 1_000;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Channel {
+    #[default]
+    Till,
+    Public,
+    /// It reserves from its own quota only.
+    Agent(String),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Wish {
+    /// Chosen by the customer's side. The same wish again is the same booking, and the id is the right to cancel it.
+    pub id: Uuid,
+    pub session: SessionId,
+    /// With their tariffs. If there are none, the best `count` seats are taken.
+    pub seats: Vec<(SeatNo, String)>,
+    pub count: usize,
+    /// For the best seats. Empty: any zone, and its first tariff.
+    pub zone: String,
+    pub tariff: String,
+    pub name: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Booking {
+    pub number: BookingNo,
+    pub id: Uuid,
+    pub name: String,
+    pub channel: Channel,
+    pub until: NaiveDateTime,
+    /// Those that are not sold yet.
+    pub tickets: Vec<Ticket>,
+}
+
+impl Venue {
+    pub fn book(&mut self, wish: Wish, channel: Channel, now: Now) -> Result<Booking, Refusal> {
+        if let Ok(booking) = self.booking(wish.id) {
+            return Ok(booking);
+        }
+        ensure(!self.ended.contains_key(&wish.id), Refusal::NoBooking)?;
+        ensure(is_plain(&wish.name, NAME_CHARS_MAX), Refusal::BadName(NAME_CHARS_MAX as u32))?;
+        let (session, plan) = (self.programme.on_sale(wish.session, now)?, self.session(wish.session)?.1);
+        let until = self.setup.released(session);
+        ensure(now.naive_local() < until, Refusal::NotOnSale)?;
+        let count = if wish.seats.is_empty() { wish.count } else { wish.seats.len() };
+        let most = if channel == Channel::Public { PUBLIC_SEATS_MAX } else { TICKETS_MAX };
+        ensure((1..=most).contains(&count), Refusal::SeatCount(most as u32))?;
+        if channel == Channel::Public {
+            let public = self.bookings.values().filter(|it| it.channel == Channel::Public).flat_map(|it| &it.tickets);
+            let reserved = public.filter(|ticket| ticket.grant.session == wish.session).count();
+            ensure(
+                (reserved + count) * 100 <= plan.capacity() * self.setup.public_percent as usize,
+                Refusal::QuotaUsed,
+            )?;
+        }
+        let open = Slot { mark: quota_of(&channel), taker: None };
+        let is_wanted = |Zone { name: zone, .. }: &Zone| {
+            let has_tariff = |it: &&Price| wish.tariff.is_empty() || it.tariff == wish.tariff;
+            (wish.zone.is_empty() || wish.zone == *zone)
+                && self.setup.tariffs(&session.scale, zone).iter().any(has_tariff)
+        };
+        let mut seats = wish.seats.clone();
+        if seats.is_empty() {
+            let wanted: Vec<bool> = plan.zones.iter().map(is_wanted).collect();
+            let found =
+                best(plan, count, |seat| self.slot((wish.session, seat)) == open, |it| wanted[usize::from(it.zone)]);
+            seats = found
+                .ok_or(Refusal::NoneTogether(count as u32))?
+                .seats
+                .into_iter()
+                .map(|it| (it, wish.tariff.clone()))
+                .collect();
+        }
+        let pricing =
+            Pricing { programme: &self.programme, plan: &|_| Some(plan), party: crate::digest(&wish.id), now };
+        let (mut tickets, mut seen) = (Vec::new(), BTreeSet::new());
+        for (seat, tariff) in &seats {
+            self.check_seat((wish.session, *seat), |slot| slot == open && seen.insert(*seat))?;
+            tickets.push(pricing.seat((wish.session, *seat), tariff)?);
+        }
+        check_bundles(&tickets)?;
+
+        self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + 1;
+        let booking = Booking { number: self.counters.booking, id: wish.id, name: wish.name, channel, until, tickets };
+        let slot = Slot { mark: Some(Mark::Reserved(booking.number)), taker: None };
+        seen.into_iter()
+            .for_each(|seat| self.put((wish.session, seat), slot.clone(), &booking.number.to_string(), now));
+        self.bookings.insert(booking.number, booking.clone());
+        Ok(booking)
+    }
+
+    pub fn booking(&self, id: Uuid) -> Result<Booking, Refusal> {
+        self.bookings.values().find(|booking| booking.id == id).cloned().ok_or(Refusal::NoBooking)
+    }
+
+    pub fn bookings_of(&self, session: SessionId) -> Vec<Booking> {
+        let is_of = |booking: &&Booking| booking.tickets.iter().any(|ticket| ticket.grant.session == session);
+        self.bookings.values().filter(is_of).cloned().collect()
+    }
+
+    /// By number, or by a part of the name.
+    pub(super) fn find_bookings(&self, text: &str) -> Vec<Booking> {
+        if let Some(booking) = text.parse().ok().and_then(|number| self.bookings.get(&number)) {
+            return vec![booking.clone()];
+        }
+        let text = text.to_lowercase();
+        crate::wire::fitting(self.bookings.values().filter(|it| it.name.to_lowercase().contains(&text)).take(FOUND_MAX))
+    }
+
+    /// An agent's seats go back to its quota.
+    pub fn cancel_booking(&mut self, id: Uuid, by: &str, now: Now) -> Result<(), Refusal> {
+        let Booking { number, channel, tickets, until, .. } = self.booking(id)?;
+        for seat in tickets.iter().filter_map(Ticket::place) {
+            let mark = quota_of(&channel).filter(|_| now.naive_local() < until);
+            self.put(seat, Slot { mark, ..self.slot(seat) }, by, now);
+        }
+        self.bookings.remove(number);
+        self.ended.insert(id, now.timestamp_millis());
+        Ok(())
+    }
+
+    /// Takes the seats that no longer have this mark out of their booking.
+    pub(super) fn prune_booking(&mut self, mark: &Mark, now: Now) {
+        let Mark::Reserved(number) = mark else { return };
+        let Some(booking) = self.bookings.get_mut(*number) else { return };
+        let is_marked = |seat| self.seats.get(&seat).is_some_and(|slot| slot.mark.as_ref() == Some(mark));
+        booking.tickets.retain(|ticket| ticket.place().is_some_and(is_marked));
+        if booking.tickets.is_empty() {
+            self.ended.insert(booking.id, now.timestamp_millis());
+            self.bookings.remove(*number);
+        }
+    }
+
+    /// Ends reservations and quotas whose sessions are about to start.
+    pub(super) fn expire_bookings(&mut self, now: Now) {
+        let over = self.bookings.values().filter(|booking| booking.until <= now.naive_local());
+        for id in Vec::from_iter(over.map(|booking| booking.id)) {
+            self.cancel_booking(id, "", now).ok();
+        }
+        let sessions =
+            self.programme.sessions.iter().filter(|(_, session)| self.setup.released(session) <= now.naive_local());
+        let quotas =
+            sessions.flat_map(|(id, _)| self.slots(*id)).filter(|(_, it)| matches!(it.mark, Some(Mark::Quota(_))));
+        for (seat, taker) in Vec::from_iter(quotas.map(|(seat, slot)| (*seat, slot.taker))) {
+            self.put(seat, Slot { mark: None, taker }, "", now);
+        }
+    }
+
+    /// The seats of a session that a channel may reserve.
+    pub fn open_to(&self, session: SessionId, channel: &Channel) -> Result<Vec<SeatNo>, Refusal> {
+        let (plan, open) = (self.session(session)?.1, Slot { mark: quota_of(channel), taker: None });
+        let seats = 0..plan.seats.len() as SeatNo;
+        Ok(seats.filter(|seat| plan.seat(*seat).is_some() && self.slot((session, *seat)) == open).collect())
+    }
+}
+
+fn quota_of(channel: &Channel) -> Option<Mark> {
+    if let Channel::Agent(name) = channel { Some(Mark::Quota(name.clone())) } else { None }
+}

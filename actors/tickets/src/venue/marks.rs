@@ -1,0 +1,122 @@
+//! Keeping seats for somebody: blocks, agents' quotas and tills' allotments, and writing off a till that is lost.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use domain::ids::TillId;
+
+use super::{Machine, Venue, who};
+use crate::Now;
+use crate::plan::{SEATS_MAX, SeatNo};
+use crate::programme::SessionId;
+use crate::refusal::{Refusal, ensure};
+use crate::reports::Incident;
+use crate::seats::{Mark, SeatRef, Slot};
+
+/// What only a till or a gate itself can give back.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Holdings {
+    pub allotted: usize,
+    /// Of those, asked back.
+    pub recalled: usize,
+    pub paying: usize,
+    pub is_open_gate: bool,
+    /// Who has asked to write it off.
+    pub write_off: Option<String>,
+}
+
+impl Venue {
+    pub(super) fn allotted(&self, till: TillId) -> impl Iterator<Item = SeatRef> {
+        self.seats.iter().filter(move |(_, slot)| slot.mark == Some(Mark::Allotted(till))).map(|(seat, _)| *seat)
+    }
+
+    /// All of the seats must be free. Reserving is [`Venue::book`].
+    pub fn mark(
+        &mut self,
+        session: SessionId,
+        seats: &BTreeSet<SeatNo>,
+        mark: &Mark,
+        by: &str,
+        now: Now,
+    ) -> Result<(), Refusal> {
+        self.programme.on_sale(session, now)?;
+        seats.iter().try_for_each(|seat| self.check_seat((session, *seat), |slot| slot == Slot::default()))?;
+        if let Mark::Allotted(till) = mark {
+            ensure(self.allotted(*till).count() + seats.len() <= SEATS_MAX, Refusal::SeatCount(SEATS_MAX as u32))?;
+            let version = self.next_version();
+            self.machines.or_insert(*till, Machine::default).allotment = version;
+        }
+        seats
+            .iter()
+            .for_each(|seat| self.put((session, *seat), Slot { mark: Some(mark.clone()), taker: None }, by, now));
+        Ok(())
+    }
+
+    /// Frees those that are kept for somebody. An allotted one is free once its till has given it back (I-T2).
+    pub fn unmark(&mut self, session: SessionId, seats: &BTreeSet<SeatNo>, by: &str, now: Now) {
+        let version = self.next_version();
+        for seat in seats.iter().map(|seat| (session, *seat)) {
+            let slot = self.slot(seat);
+            match &slot.mark {
+                Some(Mark::Allotted(till)) => {
+                    let machine = self.machines.or_insert(*till, Machine::default);
+                    machine.recalled.entry(seat).or_insert(version);
+                    machine.allotment = version;
+                }
+                Some(mark) => {
+                    self.put(seat, Slot { mark: None, taker: slot.taker }, by, now);
+                    self.prune_booking(mark, now);
+                }
+                None => {}
+            }
+        }
+    }
+
+    /// The till has stored the allotment `version`, and has reported all its sales.
+    pub(super) fn take_back(&mut self, till: TillId, version: u64, busy: &BTreeSet<SeatRef>, now: Now) {
+        let recalled = self.machines.get(&till).into_iter().flat_map(|machine| &machine.recalled);
+        let back = recalled.filter(|(seat, since)| **since <= version && !busy.contains(seat));
+        for seat in Vec::from_iter(back.map(|(seat, _)| *seat)) {
+            self.machines.or_insert(till, Machine::default).recalled.remove(&seat);
+            if self.slot(seat).mark == Some(Mark::Allotted(till)) {
+                self.put(seat, Slot::default(), &who(till), now);
+            }
+        }
+    }
+
+    pub fn holdings(&self) -> BTreeMap<TillId, Holdings> {
+        let of = |(till, machine): (&TillId, &Machine)| {
+            let paying = self.claims.values().filter(|claim| claim.till == *till && claim.declared.is_paying);
+            let holdings = Holdings {
+                allotted: self.allotted(*till).count(),
+                recalled: self.allotted(*till).filter(|seat| machine.recalled.contains_key(seat)).count(),
+                paying: paying.map(|claim| claim.declared.seats.len()).sum(),
+                is_open_gate: machine.gate.1,
+                write_off: machine.write_off.clone(),
+            };
+            (*till, holdings)
+        };
+        self.machines.iter().map(of).collect()
+    }
+
+    /// The first of two people who take from a lost till all that it holds. `None` withdraws the request.
+    pub fn ask_write_off(&mut self, till: TillId, by: Option<String>) {
+        self.machines.get_mut(till).into_iter().for_each(|machine| machine.write_off.clone_from(&by));
+    }
+
+    /// The second. Whatever that till has sold and not reported may now be sold again.
+    pub fn write_off(&mut self, till: TillId, by: &str, now: Now) -> Result<(), Refusal> {
+        let first = self.machines.get(&till).and_then(|machine| machine.write_off.clone());
+        let both = format!("{}, {by}", first.filter(|first| first != by).ok_or(Refusal::NeedsOther)?);
+        let seats: Vec<SeatRef> = self.allotted(till).collect();
+        seats.iter().for_each(|seat| self.put(*seat, Slot::default(), &both, now));
+        let claims = self.claims.iter().filter(|(_, claim)| claim.till == till);
+        let claims: Vec<_> = claims.map(|(id, claim)| (*id, claim.declared.seats.len())).collect();
+        claims.iter().for_each(|(id, _)| self.drop_claim(*id, now));
+        let (allotment, machine) = (self.next_version(), self.machines.or_insert(till, Machine::default));
+        *machine =
+            Machine { keys: machine.keys.clone(), allotment, gate: (machine.gate.0 + 1, false), ..Machine::default() };
+        let freed = seats.len() + claims.iter().map(|(_, seats)| seats).sum::<usize>();
+        self.log.incident(now, Incident::WrittenOff, &both, format!("{}: {freed}", who(till)));
+        Ok(())
+    }
+}

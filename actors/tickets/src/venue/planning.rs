@@ -1,0 +1,165 @@
+//! What the manager changes: the set-up, halls and the schedule.
+
+use std::sync::Arc;
+
+use chrono::{NaiveDateTime, TimeDelta};
+use domain::validation::Mistake;
+use domain::{mistake, require};
+
+use super::{Hall, Venue};
+use crate::Now;
+use crate::plan::{Design, HallId, SeatNo};
+use crate::programme::{Programme, Session, SessionId};
+use crate::refusal::Refusal;
+use crate::seats::{Mark, Slot};
+use crate::setup::{Setup, named};
+
+/// It travels to the tills in one answer. That is about 6,000 coming sessions.
+const PROGRAMME_BYTES_MAX: usize = 900 * 1024;
+const HALLS_MAX: usize = 100;
+/// Seats named in a refusal.
+const NAMED_MAX: usize = 10;
+
+/// Sessions of one show in one hall.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Run {
+    pub show: String,
+    pub hall: HallId,
+    pub scale: String,
+    pub series: String,
+    pub starts: Vec<NaiveDateTime>,
+}
+
+fn check_size(programme: &Programme) -> Result<(), Mistake> {
+    require!(messages::codec::to_body(programme).len() <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
+    Ok(())
+}
+
+impl Venue {
+    pub fn put_setup(&mut self, setup: Setup, now: Now) -> Result<(), Mistake> {
+        setup.check()?;
+        for session in self.sessions.values().filter(|session| session.is_on_sale(now)) {
+            require!(setup.show(&session.show).is_some(), "", "bad-in-use", name = session.show);
+            require!(setup.prices.iter().any(|it| it.scale == session.scale), "", "bad-in-use", name = session.scale);
+        }
+        let halls = || self.programme.halls.values();
+        let is_zone = |name: &String| halls().any(|hall| hall.zones.contains(name));
+        let is_hall = |name: &String| halls().any(|hall| hall.name == *name);
+        let zones = setup.prices.iter().map(|it| &it.zone).chain(setup.seasons.iter().map(|it| &it.zone));
+        let unknown = (zones.filter(|name| !name.is_empty() && !is_zone(name)))
+            .chain(
+                setup
+                    .passes
+                    .iter()
+                    .map(|it| &it.hall)
+                    .chain(setup.pretix.iter().map(|it| &it.hall))
+                    .filter(|it| !is_hall(it)),
+            )
+            .chain(setup.gates.iter().flat_map(|gate| &gate.admits).filter(|name| !is_hall(name) && !is_zone(name)))
+            .next();
+        if let Some(name) = unknown {
+            return Err(mistake!("", "bad-unknown", name = name));
+        }
+        let setup = Arc::new(setup);
+        check_size(&self.programme_of(&setup, now))?;
+        *self.setup = setup;
+        self.publish(now);
+        Ok(())
+    }
+
+    /// Adds a hall, or gives one a new plan, which all its sessions then use (I-T10).
+    pub fn put_hall(&mut self, id: Option<HallId>, design: Design, now: Now) -> Result<HallId, Mistake> {
+        named(&design.name)?;
+        let id = id.filter(|id| self.halls.contains_key(id)).unwrap_or(self.halls.len() as HallId + 1);
+        require!(usize::from(id) <= HALLS_MAX, "", "bad-many-rows", max = HALLS_MAX);
+        require!(
+            self.programme.hall_named(&design.name).is_none_or(|it| it == id),
+            "",
+            "bad-twice",
+            name = design.name
+        );
+        let before = self.halls.get(&id).cloned().unwrap_or_default();
+        let plan = before.plan.redesigned(&design)?;
+        let sessions = self.sessions.iter().filter(|(_, it)| it.hall == id && it.is_on_sale(now));
+        let dropped = sessions.flat_map(|(id, _)| self.slots(*id)).filter(|((_, seat), _)| plan.seat(*seat).is_none());
+        let (blocked, needed): (Vec<_>, Vec<_>) = dropped.partition(|(_, slot)| slot.mark == Some(Mark::Blocked));
+        let needed: std::collections::BTreeSet<SeatNo> = needed.iter().map(|((_, seat), _)| *seat).collect();
+        let names: Vec<String> = needed.iter().take(NAMED_MAX).map(|seat| before.plan.name_of(*seat)).collect();
+        require!(needed.is_empty(), "", "bad-seat-needed", name = names.join(", "), count = needed.len());
+        for seat in Vec::from_iter(blocked.into_iter().map(|(seat, _)| *seat)) {
+            self.put(seat, Slot::default(), "", now);
+        }
+        let hall = Hall { design, version: crate::digest(&plan), plan: Arc::new(plan) };
+        self.follow_names(&before, &hall);
+        self.halls.insert(id, Arc::new(hall));
+        self.publish(now);
+        Ok(id)
+    }
+
+    /// Prices, passes and gates follow a hall or a zone that is renamed, unless another hall still has the old name.
+    fn follow_names(&mut self, before: &Hall, after: &Hall) {
+        let zones = before.plan.zones.iter().zip(&after.plan.zones).map(|(old, new)| (&old.name, &new.name));
+        let is_shared = |name: &String| self.programme.halls.values().filter(|it| it.zones.contains(name)).count() > 1;
+        let zones: Vec<_> = zones.filter(|(old, _)| !is_shared(old)).collect();
+        let hall = [(&before.design.name, &after.design.name)];
+        let follow = |name: &mut String, renamed: &[(&String, &String)]| {
+            renamed.iter().find(|(old, _)| *old == name).into_iter().for_each(|(_, new)| name.clone_from(new));
+        };
+        let Setup { prices, seasons, passes, pretix, gates, .. } = Arc::make_mut(&mut self.setup);
+        let of_zones = prices.iter_mut().map(|it| &mut it.zone).chain(seasons.iter_mut().map(|it| &mut it.zone));
+        of_zones.for_each(|name| follow(name, &zones));
+        let of_halls = passes.iter_mut().map(|it| &mut it.hall).chain(pretix.iter_mut().map(|it| &mut it.hall));
+        of_halls.for_each(|name| follow(name, &hall));
+        gates.iter_mut().flat_map(|gate| &mut gate.admits).for_each(|name| follow(name, &[&hall[..], &zones].concat()));
+    }
+
+    /// Adds all of the sessions or none. Those of a hall must not overlap.
+    pub fn plan(
+        &mut self,
+        Run { show, hall, scale, series, starts }: Run,
+        now: Now,
+    ) -> Result<Vec<SessionId>, Mistake> {
+        let minutes = self.setup.show(&show).ok_or_else(|| mistake!("", "bad-unknown", name = show))?.minutes;
+        require!(self.halls.contains_key(&hall), "", "bad-unknown", name = hall);
+        require!(self.setup.prices.iter().any(|it| it.scale == scale), "", "bad-unknown", name = scale);
+        require!(!starts.is_empty(), "", "bad-no-sessions");
+        Some(&series).filter(|it| !it.is_empty()).map_or(Ok(()), |it| named(it))?;
+        let (mut programme, first) = (Programme::clone(&self.programme), self.counters.session + 1);
+        require!(starts.len() * 100 <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
+        for (id, starts) in (first..).zip(starts) {
+            let (ends, time) = (starts + TimeDelta::minutes(minutes.into()), starts.format("%Y-%m-%d %H:%M"));
+            require!(ends > now.naive_local(), "", "bad-past", name = time);
+            let mut others = programme.sessions.values().filter(|it| it.hall == hall && !it.is_cancelled);
+            if let Some(other) = others.find(|it| it.starts < ends && starts < it.ends) {
+                return Err(mistake!("", "bad-overlap", name = time, given = other.show));
+            }
+            let (show, scale, series) = (show.clone(), scale.clone(), series.clone());
+            programme.sessions.insert(id, Session { show, hall, starts, ends, scale, series, is_cancelled: false });
+        }
+        check_size(&programme)?;
+        let planned = programme.sessions.split_off(&first);
+        let ids = planned.keys().copied().collect();
+        for (id, session) in planned {
+            self.counters.session = id;
+            self.sessions.insert(id, session);
+        }
+        self.publish(now);
+        Ok(ids)
+    }
+
+    /// For seats that are sold from now on.
+    pub fn set_scale(&mut self, id: SessionId, scale: String, now: Now) -> Result<(), Refusal> {
+        let is_known = self.setup.prices.iter().any(|price| price.scale == scale);
+        crate::refusal::ensure(is_known, Refusal::NoPrice(scale.clone()))?;
+        self.sessions.get_mut(id).ok_or(Refusal::NoSession)?.scale = scale;
+        self.publish(now);
+        Ok(())
+    }
+
+    /// Its tickets admit nobody and are refunded in full.
+    pub fn cancel_session(&mut self, id: SessionId, by: &str, now: Now) -> Result<(), Refusal> {
+        self.sessions.get_mut(id).ok_or(Refusal::NoSession)?.is_cancelled = true;
+        self.publish(now);
+        self.bookings_of(id).iter().try_for_each(|booking| self.cancel_booking(booking.id, by, now))
+    }
+}

@@ -1,0 +1,221 @@
+//! Tickets at the server: sales that tills report, and refunds.
+
+use domain::ids::TillId;
+use domain::money::Money;
+use domain::word::word_of;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use web::texts::Words;
+
+use super::{Venue, who};
+use crate::admission::{Bar, Scan};
+use crate::refusal::{Refusal, ensure};
+use crate::reports::Incident;
+use crate::seats::{Mark, Slot, Taker};
+use crate::ticket::{Issue, Ticket, TicketId, moment};
+use crate::wire::Declared;
+use crate::{Now, code};
+
+const SCANS_SHOWN_MAX: usize = 3;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sold {
+    pub ticket: Ticket,
+    pub issue: Issue,
+    pub refunded_by: Option<TillId>,
+    /// The claim that is refunding it.
+    refunding: Option<Uuid>,
+    /// Why gates refuse it, apart from a refund.
+    pub bar: Option<Bar>,
+    /// Who allowed a full refund, as for illness.
+    pub excused_by: Option<String>,
+}
+
+/// A ticket with all that a cashier may want to know.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Found {
+    pub sold: Sold,
+    pub scans: Vec<Scan>,
+    /// In per cent.
+    pub refund: Result<u32, Refusal>,
+}
+
+impl Found {
+    /// Facts with their labels. `words` are those of [`crate::words`].
+    pub fn rows(&self, words: &Words) -> Vec<(String, String)> {
+        let Sold { ticket, issue, bar, .. } = &self.sold;
+        let sold = format!("{}, {}", words.money(issue.paid), moment(words, issue.at));
+        let mut rows = vec![(format!("{}-{}", issue.till, issue.number), ticket.name()), (words.word("sold"), sold)];
+        rows.extend(bar.map(|bar| (words.say("column-gate"), words.say(&format!("verdict-{}", word_of(&bar))))));
+        for scan in self.scans.iter().rev().take(SCANS_SHOWN_MAX).rev() {
+            let what = if scan.is_exit { words.say("found-left") } else { words.say("found-entered") };
+            rows.push((what, format!("{}, {}", moment(words, scan.at), scan.gate)));
+        }
+        let refund = self.refund.as_ref().map_or_else(|refusal| refusal.said(words), |percent| format!("{percent} %"));
+        rows.into_iter().chain([(words.word("refund"), refund)]).collect()
+    }
+}
+
+impl Venue {
+    /// A receipt has ended. Reporting that again changes nothing (I-T4).
+    pub(super) fn end(
+        &mut self,
+        till: TillId,
+        claim: Uuid,
+        sold: Vec<(Ticket, Issue)>,
+        refunded: Vec<(TicketId, Money)>,
+        now: Now,
+    ) {
+        for (ticket, issue) in sold {
+            if !self.tickets.contains_key(&ticket.grant.id) {
+                self.sell(till, claim, ticket, issue, now);
+            }
+        }
+        refunded.into_iter().for_each(|(id, amount)| self.refund(till, id, amount, now));
+        self.drop_claim(claim, now);
+        self.ended.insert(claim, now.timestamp_millis());
+    }
+
+    fn sell(&mut self, till: TillId, claim: Uuid, ticket: Ticket, issue: Issue, now: Now) {
+        let (id, mut bar) = (ticket.grant.id, None);
+        let exists = |(session, seat): &_| self.session(*session).is_ok_and(|(_, plan)| plan.seat(*seat).is_some());
+        let place = ticket.place().filter(exists);
+        if let Some(seat) = place {
+            let slot = self.slot(seat);
+            let is_its_own = slot.taker == Some(Taker::Claim(claim)) || slot.mark == Some(Mark::Allotted(till));
+            if !is_its_own {
+                bar = (slot != Slot::default()).then_some(Bar::Conflict);
+                let incident = if bar.is_some() { Incident::SoldTwice } else { Incident::SoldLate };
+                self.log.incident(now, incident, &who(till), format!("{till}-{}: {}", issue.number, ticket.name()));
+            }
+            if bar.is_none() {
+                self.put(seat, Slot { mark: None, taker: Some(Taker::Ticket(id)) }, &who(till), now);
+                slot.mark.into_iter().for_each(|mark| self.prune_booking(&mark, now));
+            }
+        }
+        let last = self.counters.numbers.entry(till).or_default();
+        *last = issue.number.max(*last);
+        let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
+        self.log.sale(&ticket, &issue, certificate, place.is_some() && bar.is_none());
+        self.tickets.insert(id, Sold { ticket, issue, refunded_by: None, refunding: None, bar, excused_by: None });
+        self.tell_gates(id);
+    }
+
+    fn refund(&mut self, till: TillId, id: TicketId, amount: Money, now: Now) {
+        let Some(sold) = self.tickets.get_mut(id).filter(|sold| sold.refunded_by.is_none()) else { return };
+        (sold.refunded_by, sold.refunding) = (Some(till), None);
+        let Sold { ticket, issue, .. } = sold.clone();
+        if let Some(scan) = self.scans(id).first().filter(|_| !self.is_owed(&self.tickets[&id])).cloned() {
+            self.log.incident(now, Incident::AdmittedRevoked, &scan.gate, ticket.name());
+        }
+        let seat = ticket.place().filter(|seat| self.slot(*seat).taker == Some(Taker::Ticket(id)));
+        seat.into_iter().for_each(|seat| self.put(seat, Slot::default(), &who(till), now));
+        let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
+        self.log.refund(&ticket, &issue, certificate, (till, amount, now), seat);
+        self.tell_gates(id);
+    }
+
+    /// Brings what gates know of a ticket in line with its state.
+    fn tell_gates(&mut self, id: TicketId) {
+        let Some(sold) = self.tickets.get(&id) else { return };
+        let bar = (sold.refunded_by.is_some() || sold.refunding.is_some()).then_some(Bar::Refunded).or(sold.bar);
+        let grant = sold.ticket.grant;
+        if self.usages.get(&id).and_then(|usage| usage.bar) != bar {
+            self.change_usage(grant, true, |usage| usage.bar = bar);
+        }
+    }
+
+    fn scans(&self, id: TicketId) -> &[Scan] {
+        self.usages.get(&id).map_or(&[], |usage| &usage.scans)
+    }
+
+    /// Through no fault of the visitor, so that neither the day nor an admission matters.
+    fn is_owed(&self, sold: &Sold) -> bool {
+        let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|it| it.is_cancelled);
+        is_cancelled || sold.bar == Some(Bar::Conflict) || sold.excused_by.is_some()
+    }
+
+    /// What is refunded of a ticket today, in per cent.
+    pub fn quote(&self, id: TicketId, now: Now) -> Result<u32, Refusal> {
+        let sold = self.tickets.get(&id).ok_or(Refusal::NoTicket)?;
+        let (ticket, local) = (&sold.ticket, now.naive_local());
+        ensure(sold.refunded_by.is_none(), Refusal::Refunded)?;
+        if self.is_owed(sold) {
+            return Ok(100);
+        }
+        ensure(self.scans(id).is_empty(), Refusal::Used)?;
+        let percent = match self.setup.show(&ticket.title).filter(|_| ticket.place().is_some()) {
+            Some(_) if local >= ticket.starts => 0,
+            Some(show) => self.setup.refund(show, (ticket.starts.date() - local.date()).num_days()),
+            None => 100 * u32::from(local < ticket.grant.until),
+        };
+        ensure(percent > 0, Refusal::TooLateToRefund).map(|()| percent)
+    }
+
+    pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), Refusal> {
+        let sold = self.tickets.get(&id).ok_or(Refusal::NoTicket)?;
+        // A till knows its own returns. It may be ending an exchange, or trying a cancelled return again.
+        let is_other = |it: Uuid| it != claim && self.claims.get(&it).is_some_and(|it| it.till != till);
+        ensure(sold.refunded_by.is_none_or(|by| by == till) && !sold.refunding.is_some_and(is_other), Refusal::Refunded)
+    }
+
+    /// Closes the gates to the tickets that a claim refunds. Returns whether every gate knows (I-T9).
+    pub(super) fn revoke(&mut self, declared: &Declared, now: Now) -> Result<bool, Refusal> {
+        let mut is_known = true;
+        for id in &declared.refunds {
+            let Some(sold) = self.tickets.get_mut(*id).filter(|sold| sold.refunded_by.is_none()) else { continue };
+            sold.refunding = Some(declared.claim);
+            self.tell_gates(*id);
+            let sold = &self.tickets[id];
+            let (grant, is_owed) = (sold.ticket.grant, self.is_owed(sold));
+            ensure(is_owed || self.scans(*id).is_empty(), Refusal::Used)?;
+            if self.is_at_home_gate(&grant) {
+                let may_be_used = !is_owed && now.naive_local() >= grant.from;
+                ensure(!(declared.is_last_try && may_be_used), Refusal::GateAway(sold.ticket.gate.clone()))?;
+                is_known &= declared.is_last_try;
+            }
+        }
+        Ok(is_known)
+    }
+
+    /// Its refund was not paid after all.
+    pub(super) fn reinstate(&mut self, id: TicketId, claim: Uuid) {
+        if let Some(sold) = self.tickets.get_mut(id) {
+            sold.refunding.take_if(|by| *by == claim);
+            self.tell_gates(id);
+        }
+    }
+
+    pub fn excuse(&mut self, id: TicketId, by: &str, now: Now) -> Result<(), Refusal> {
+        let sold = self.tickets.get_mut(id).ok_or(Refusal::NoTicket)?;
+        if sold.excused_by.replace(by.to_owned()).is_none() {
+            self.log.incident(now, Incident::Excused, by, sold.ticket.name());
+        }
+        Ok(())
+    }
+
+    /// For a ticket that was lost or stolen. It keeps its seat.
+    pub fn block_ticket(&mut self, id: TicketId, is_blocked: bool) -> Result<(), Refusal> {
+        let sold = self.tickets.get_mut(id).ok_or(Refusal::NoTicket)?;
+        sold.bar = sold.bar.filter(|bar| *bar != Bar::Blocked).or(is_blocked.then_some(Bar::Blocked));
+        self.tell_gates(id);
+        Ok(())
+    }
+
+    /// By its code, or by its number such as "2-117".
+    pub fn find(&self, text: &str, now: Now) -> Result<Found, Refusal> {
+        let number =
+            text.trim().split_once('-').and_then(|(till, it)| Some((TillId(till.parse().ok()?), it.parse().ok()?)));
+        let sold = match number {
+            Some(number) => self.tickets.values().find(|it| (it.issue.till, it.issue.number) == number),
+            None => code::read(text, &self.programme.keys).ok().and_then(|grant| self.tickets.get(&grant.id)),
+        };
+        let sold = sold.ok_or(Refusal::NoTicket)?.clone();
+        let id = sold.ticket.grant.id;
+        Ok(Found { sold, scans: self.scans(id).to_vec(), refund: self.quote(id, now) })
+    }
+
+    pub fn tickets(&self) -> impl Iterator<Item = &Sold> {
+        self.tickets.values()
+    }
+}

@@ -1,0 +1,121 @@
+//! What a till or a gate asks its server (`link::requests::TICKETS`). Each answer is a `Result` with a
+//! [`Refusal`](crate::refusal::Refusal). Every request may be lost, repeated or late. Fields may only be added.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use domain::money::Money;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::admission::{Scan, Usage};
+use crate::code::{Grant, PublicKey};
+use crate::plan::{HallId, SeatNo};
+use crate::programme::{Programme, SessionId};
+use crate::seats::{BookingNo, SeatMap, SeatRef};
+use crate::ticket::{Issue, Ticket, TicketId};
+use crate::venue::bookings::Wish;
+
+/// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
+const LIST_BYTES_MAX: usize = 200 * 1024;
+
+pub type Allotment = BTreeMap<SessionId, BTreeSet<SeatNo>>;
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Request {
+    /// Answer: [`News`].
+    Sync(Box<Report>),
+    /// Answer: the plan's version, its number of seats, and the plan with the seats from `from` on that fit.
+    Plan { hall: HallId, from: SeatNo },
+    /// Answer: `false` while a gate has yet to give up a ticket that is to be refunded.
+    Claim(Declared),
+    /// Answer: the refund of each, in per cent.
+    Quote(Vec<TicketId>),
+    /// Answer: a [`Verdict`](crate::admission::Verdict). While that is `HomeAway`, asking again may change it.
+    Scan { code: String, scan: Scan },
+    /// By its code or its number. Answer: [`Found`](crate::venue::sales::Found).
+    Find(String),
+    /// A supervisor allows a full refund. Answer: nothing.
+    Excuse { ticket: TicketId, by: String },
+    /// Answer: the [`Booking`](crate::venue::bookings::Booking).
+    Book(Wish),
+    /// By number or name. Answer: a few bookings.
+    Bookings(String),
+}
+
+/// Everything that one receipt needs from the server. It replaces what was declared with a lower `epoch`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Declared {
+    pub claim: Uuid,
+    pub epoch: u32,
+    pub seats: BTreeSet<SeatRef>,
+    /// Whose reserved seats it may take.
+    pub bookings: BTreeSet<BookingNo>,
+    pub refunds: BTreeSet<TicketId>,
+    pub is_paying: bool,
+    /// The till has waited long enough for a gate.
+    pub is_last_try: bool,
+}
+
+/// What a till or a gate has done. The server cannot refuse it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Fact {
+    /// A receipt has ended. Whatever else its claim holds is released.
+    Ended {
+        claim: Uuid,
+        sold: Vec<(Ticket, Issue)>,
+        refunded: Vec<(TicketId, Money)>,
+    },
+    Scanned(Grant, Scan),
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Report {
+    pub key: PublicKey,
+    /// Oldest first.
+    pub facts: Vec<Fact>,
+    /// More facts follow. Until they are in, the till has given nothing up.
+    pub has_more: bool,
+    /// The versions that it has stored.
+    pub programme: u64,
+    pub allotment: u64,
+    pub usages: u64,
+    /// Allotted seats in its open receipt.
+    pub busy: BTreeSet<SeatRef>,
+    /// Whether it wants to admit its own tickets alone, and a number that grows whenever that changes.
+    pub gate: (u64, bool),
+    pub watching: Option<SessionId>,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct News {
+    /// If it has changed. It then travels alone.
+    pub programme: Option<Arc<Programme>>,
+    pub allotment: Option<(u64, Allotment)>,
+    /// Changes of the tickets whose home it is, up to the version `usages_to`.
+    pub usages: Vec<Usage>,
+    pub usages_to: u64,
+    pub has_more: bool,
+    /// What the server has stored of [`Report::gate`].
+    pub gate: (u64, bool),
+    /// Of the tickets that the server has from this till.
+    pub last_number: u64,
+    pub map: Option<(SessionId, SeatMap)>,
+    /// Seats that are not free, of sessions that have any.
+    pub taken: BTreeMap<SessionId, u32>,
+}
+
+/// The first of `things` that fit one list.
+pub(crate) fn fitting<'a, T: Serialize + Clone + 'a>(things: impl IntoIterator<Item = &'a T>) -> Vec<T> {
+    let mut bytes = 0;
+    let fits = |thing: &&T| {
+        let is_first = bytes == 0;
+        bytes += messages::codec::to_body(thing).len();
+        is_first || bytes <= LIST_BYTES_MAX
+    };
+    things.into_iter().take_while(fits).cloned().collect()
+}

@@ -1,0 +1,194 @@
+//! The actor that owns a pure state and its database, at the server and at a till.
+//!
+//! Steps that wait in the mailbox share one commit, and none is answered before it. If a commit fails, the state is
+//! read again from the database, so nobody ever sees what was not stored.
+
+use std::sync::Arc;
+
+use actix::Message;
+use futures_util::TryStreamExt;
+use migrations::database::Database;
+use runtime::actor::{Actor, Handle, Scope};
+use runtime::clock::Clock;
+use runtime::node::Tree;
+use runtime::reference::ActorRef;
+use runtime::spec::{ChildSpec, Overflow, StartError};
+use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement, StreamTrait, Value};
+use tokio::sync::oneshot;
+
+use crate::Now;
+use crate::refusal::Refusal;
+use crate::tables::Stored;
+
+/// Several requests from each of a few hundred tills and gates.
+const MAILBOX: usize = 2_048;
+/// Rows of one statement; SQLite takes 32,766 values.
+const ROWS_AT_ONCE_MAX: usize = 500;
+
+pub trait State: Default + Unpin + 'static {
+    /// Each with its kind in the database.
+    fn tables(&mut self) -> Vec<(&'static str, &mut dyn Stored)>;
+    /// The tables have been read: build what follows from them.
+    fn loaded(&mut self, now: Now);
+    /// What else belongs in the next commit.
+    fn statements(&mut self) -> Vec<Statement> {
+        Vec::new()
+    }
+    fn observe(&self) -> serde_json::Value;
+}
+
+type Reply = Box<dyn FnOnce()>;
+type Work<S> = Box<dyn FnOnce(&mut S, Now) -> Reply + Send>;
+type Publish<S> = Arc<dyn Fn(&S)>;
+
+/// Sender: [`Door::run`]. Answer: through the step itself, after the commit. Repeat: as the step allows.
+struct Step<S>(Work<S>);
+
+impl<S> Message for Step<S> {
+    type Result = ();
+}
+
+/// Sender: the writer itself, behind the steps that already wait. Repeat: yes.
+#[derive(Debug, Message)]
+#[rtype(result = "()")]
+struct Commit;
+
+struct Writer<S> {
+    database: Database,
+    clock: Clock,
+    state: S,
+    replies: Vec<Reply>,
+    publish: Publish<S>,
+}
+
+/// How a writer is reached.
+pub struct Door<S: State>(ActorRef<Step<S>>);
+
+impl<S: State> Clone for Door<S> {
+    fn clone(&self) -> Door<S> {
+        Door(self.0.clone())
+    }
+}
+
+impl<S: State> Door<S> {
+    /// `publish` gets the state after each commit, before anybody is answered.
+    pub(crate) fn grow(
+        tree: &mut Tree,
+        [path, kind]: [&'static str; 2],
+        database: Database,
+        clock: Clock,
+        publish: impl Fn(&S) + 'static,
+    ) -> Door<S> {
+        let publish: Publish<S> = Arc::new(publish);
+        let open = move || {
+            let (database, clock, publish) = (database.clone(), clock.clone(), publish.clone());
+            async move {
+                let state = load(&database, clock.now()).await.map_err(StartError::new)?;
+                publish(&state);
+                Ok(Writer { database, clock, state, replies: Vec::new(), publish })
+            }
+        };
+        Door(tree.child(ChildSpec::new(path, kind, open).mailbox(MAILBOX, Overflow::Refuse)).reference())
+    }
+
+    /// Returns once the step's changes are stored. After [`Refusal::NoAnswer`] they may or may not be.
+    pub async fn run<T: Send + 'static>(
+        &self,
+        step: impl FnOnce(&mut S, Now) -> Result<T, Refusal> + Send + 'static,
+    ) -> Result<T, Refusal> {
+        let (reply, replied) = oneshot::channel();
+        let step = Step(Box::new(move |state, now| {
+            let result = step(state, now);
+            Box::new(move || drop(reply.send(result)))
+        }));
+        self.0.tell(step).map_err(|_| Refusal::NoAnswer)?;
+        let replied = tokio::time::timeout(runtime::reference::ASK_DEADLINE, replied).await;
+        replied.ok().and_then(Result::ok).unwrap_or(Err(Refusal::NoAnswer))
+    }
+}
+
+pub(crate) fn sql(text: impl Into<String>, values: impl IntoIterator<Item = Value>) -> Statement {
+    Statement::from_sql_and_values(DbBackend::Sqlite, text, values)
+}
+
+/// `head` followed by the rows as VALUES, in as few statements as possible.
+pub(crate) fn inserts<const N: usize>(head: &str, rows: Vec<[Value; N]>) -> Vec<Statement> {
+    let row = format!("({})", ["?"; N].join(","));
+    let insert = |rows: &[[Value; N]]| {
+        sql(format!("{head} VALUES {}", vec![row.as_str(); rows.len()].join(",")), rows.iter().flatten().cloned())
+    };
+    rows.chunks(ROWS_AT_ONCE_MAX).map(insert).collect()
+}
+
+/// What the database holds.
+pub async fn load<S: State>(database: &Database, now: Now) -> Result<S, DbErr> {
+    let mut state = S::default();
+    for (kind, table) in state.tables() {
+        let mut rows =
+            database.reader.stream_raw(sql("SELECT id, body FROM record WHERE kind = ?", [kind.into()])).await?;
+        while let Some(row) = rows.try_next().await? {
+            let loaded = table.load(&row.try_get_by_index::<Vec<u8>>(0)?, &row.try_get_by_index::<Vec<u8>>(1)?);
+            loaded.map_err(|error| DbErr::Custom(format!("a record of the kind {kind} cannot be read: {error}")))?;
+        }
+    }
+    state.loaded(now);
+    Ok(state)
+}
+
+impl<S: State> Writer<S> {
+    async fn store(&mut self) -> Result<(), DbErr> {
+        let (mut statements, mut rows) = (self.state.statements(), Vec::new());
+        for (kind, table) in self.state.tables() {
+            for (id, body) in table.changes() {
+                match body {
+                    Some(body) => rows.push([kind.into(), id.into(), body.into()]),
+                    None => {
+                        statements.push(sql("DELETE FROM record WHERE kind = ? AND id = ?", [kind.into(), id.into()]))
+                    }
+                }
+            }
+        }
+        statements.extend(inserts("INSERT OR REPLACE INTO record", rows));
+        if statements.is_empty() {
+            return Ok(());
+        }
+        let transaction = self.database.begin().await?;
+        for statement in statements {
+            transaction.execute_raw(statement).await?;
+        }
+        transaction.commit().await
+    }
+
+    async fn commit(&mut self) {
+        if let Err(error) = self.store().await {
+            tracing::error!(%error, "tickets cannot be stored");
+            self.replies.clear();
+            self.state = load(&self.database, self.clock.now()).await.expect("the state is what the database holds");
+        }
+        (self.publish)(&self.state);
+        self.replies.drain(..).for_each(|reply| reply());
+    }
+}
+
+impl<S: State> Actor for Writer<S> {
+    type State = serde_json::Value;
+
+    fn observe(&self) -> serde_json::Value {
+        self.state.observe()
+    }
+}
+
+impl<S: State> Handle<Step<S>> for Writer<S> {
+    async fn handle(&mut self, Step(step): Step<S>, scope: &Scope<Writer<S>>) {
+        self.replies.push(step(&mut self.state, self.clock.now()));
+        if self.replies.len() == 1 && scope.me().tell(Commit).is_err() {
+            self.commit().await;
+        }
+    }
+}
+
+impl<S: State> Handle<Commit> for Writer<S> {
+    async fn handle(&mut self, _: Commit, _: &Scope<Writer<S>>) {
+        self.commit().await;
+    }
+}

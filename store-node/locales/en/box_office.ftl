@@ -1,0 +1,64 @@
+## The box office
+mode-tickets = TICKETS
+sessions = Sessions
+free = free
+season = Season
+pass = Pass
+ticket = Ticket
+bookings = Reservations
+name = Name
+no-sessions = No sessions are on sale. The manager plans them on the store's pages.
+best-in = best seats: { $name }
+leaves-one = These are the last seats side by side: one seat stays alone.
+booked = Reservation { $number }, to be paid by { $time }.
+reprinted = Copies to print: { $count }.
+not-printed = Tickets waiting for the receipt printer: { $count }.
+alone = No server: only this till's own seats.
+hint-list = a title or a time; the number of a reservation; scan a ticket
+hint-season = choose the sessions
+hint-hall = 4 Enter: the best four
+do-refund = Refund or exchange
+do-reprint = Print a copy
+do-excuse = Allow a full refund, as for illness
+foot-close = any key closes
+foot-choose = a digit chooses, Esc goes back
+foot-ask = Enter confirms, Esc goes back
+
+## The gate
+gate = Gate { $name }
+gate-ready = Scan a ticket
+gate-alone = No server: this gate admits its own tickets.
+mode-entry = ENTRY
+mode-exit = EXIT
+
+## Keys
+key-open = open
+key-bookings = reservations
+key-receipt = goods
+key-tickets = tickets
+key-gate = gate
+key-till = till
+key-help = help
+key-reprint = reprint
+key-session = session
+key-seats = seats
+key-back = back
+key-seat = seat
+key-add = to receipt
+key-tariff = tariff
+key-reserve = reserve
+key-zone = zone
+key-direction = entry or exit
+key-wave = let pass
+key-leave = leave
+help-best = the best four seats side by side
+help-seat = move in the hall; take a seat or give it back
+help-tariff = the next tariff: for this seat, for all
+help-zone = the zone for the best seats
+help-add = put the seats into the receipt
+help-reserve = reserve the seats; in the list, find by typed name
+help-ticket = a ticket by number or scan: refund, exchange, copy
+help-reprint = print the last sale's tickets again
+help-receipt = between tickets and the receipt
+help-signs = free, chosen, sold
+help-other-signs = in another receipt, reserved, not for this till

@@ -1,0 +1,64 @@
+## The box office
+mode-tickets = БИЛЕТЫ
+sessions = Сеансы
+free = свободно
+season = Абонемент
+pass = Посещения
+ticket = Билет
+bookings = Брони
+name = Имя
+no-sessions = Сеансов в продаже нет. Их планируют на страницах магазина.
+best-in = лучшие места: { $name }
+leaves-one = Других мест рядом нет: одно место останется одиночным.
+booked = Бронь { $number }, оплатить до { $time }.
+reprinted = Копий в печать: { $count }.
+not-printed = Билетов ждёт принтера чеков: { $count }.
+alone = Нет сервера: только места этой кассы.
+hint-list = название или время; номер брони; сканируйте билет
+hint-season = выберите сеансы
+hint-hall = 4 Enter: лучшие четыре
+do-refund = Возврат или обмен
+do-reprint = Напечатать копию
+do-excuse = Разрешить полный возврат, например по болезни
+foot-close = любая клавиша закрывает
+foot-choose = цифра выбирает, Esc назад
+foot-ask = Enter подтверждает, Esc назад
+
+## The gate
+gate = Вход { $name }
+gate-ready = Сканируйте билет
+gate-alone = Нет сервера: вход пускает по своим билетам.
+mode-entry = ВХОД
+mode-exit = ВЫХОД
+
+## Keys
+key-open = открыть
+key-bookings = брони
+key-receipt = товары
+key-tickets = билеты
+key-gate = контроль
+key-till = касса
+key-help = помощь
+key-reprint = копия
+key-session = сеанс
+key-seats = места
+key-back = назад
+key-seat = место
+key-add = в чек
+key-tariff = тариф
+key-reserve = бронь
+key-zone = зона
+key-direction = вход или выход
+key-wave = пропустить
+key-leave = выйти
+help-best = лучшие четыре места рядом
+help-seat = ходить по залу; взять место или вернуть
+help-tariff = следующий тариф: для места, для всех
+help-zone = зона для лучших мест
+help-add = добавить места в чек
+help-reserve = забронировать; в списке: найти бронь по имени
+help-ticket = билет по номеру или скану: возврат, обмен, копия
+help-reprint = повторить билеты последней продажи
+help-receipt = между билетами и чеком
+help-signs = свободно, выбрано, продано
+help-other-signs = в другом чеке, бронь, не для этой кассы

@@ -1,0 +1,64 @@
+## The box office
+mode-tickets = КВИТКИ
+sessions = Сеанси
+free = вільно
+season = Абонемент
+pass = Відвідування
+ticket = Квиток
+bookings = Броні
+name = Ім’я
+no-sessions = Сеансів у продажу немає. Їх планують на сторінках магазину.
+best-in = найкращі місця: { $name }
+leaves-one = Інших місць поруч немає: одне місце лишиться самотнім.
+booked = Бронь { $number }, оплатити до { $time }.
+reprinted = Копій до друку: { $count }.
+not-printed = Квитків чекає на принтер чеків: { $count }.
+alone = Немає сервера: лише місця цієї каси.
+hint-list = назва або час; номер броні; скануйте квиток
+hint-season = оберіть сеанси
+hint-hall = 4 Enter: найкращі чотири
+do-refund = Повернення або обмін
+do-reprint = Надрукувати копію
+do-excuse = Дозволити повне повернення, наприклад через хворобу
+foot-close = будь-яка клавіша закриває
+foot-choose = цифра обирає, Esc назад
+foot-ask = Enter підтверджує, Esc назад
+
+## The gate
+gate = Вхід { $name }
+gate-ready = Скануйте квиток
+gate-alone = Немає сервера: вхід пускає за своїми квитками.
+mode-entry = ВХІД
+mode-exit = ВИХІД
+
+## Keys
+key-open = відкрити
+key-bookings = броні
+key-receipt = товари
+key-tickets = квитки
+key-gate = контроль
+key-till = каса
+key-help = довідка
+key-reprint = копія
+key-session = сеанс
+key-seats = місця
+key-back = назад
+key-seat = місце
+key-add = у чек
+key-tariff = тариф
+key-reserve = бронь
+key-zone = зона
+key-direction = вхід або вихід
+key-wave = пропустити
+key-leave = вийти
+help-best = найкращі чотири місця поруч
+help-seat = рухатися залою; узяти місце або повернути
+help-tariff = наступний тариф: для місця, для всіх
+help-zone = зона для найкращих місць
+help-add = додати місця в чек
+help-reserve = забронювати; у списку: знайти бронь за ім’ям
+help-ticket = квиток за номером чи сканом: повернення, обмін, копія
+help-reprint = повторити квитки останнього продажу
+help-receipt = між квитками й чеком
+help-signs = вільне, обране, продане
+help-other-signs = в іншому чеку, бронь, не для цієї каси

@@ -1,0 +1,184 @@
+//! OpenShow: where the box office and the till meet. An order that is scanned claims its seats and adds their lines,
+//! and the receipt's end issues or refunds the tickets.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::Context;
+use domain::ids::{ItemCode, ReceiptId};
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::receipt::{LineSource, LineTraits, NewLine, ReceiptKind, off};
+use domain::rounding::to_money;
+use futures_util::FutureExt;
+use futures_util::future::LocalBoxFuture;
+use messages::v1::licence::Product;
+use messages::v1::till::{Slip, TillError};
+use migrations::TicketsMigrator;
+use migrations::database::Database;
+use program::feature::{Grown, Host};
+use rust_decimal::Decimal;
+use tickets::counter::{Ending, Wanted};
+use tickets::office::Office;
+use tickets::refusal::Refusal;
+use tickets::ticket::{self, Order, Ticket, TicketId};
+use tickets::wire::Request;
+use till::{Answer, Books, Moment, Participant, ParticipantFactory, Record};
+
+use crate::tree::Ground;
+use crate::tui::Language;
+
+/// The item code of every ticket, and its group in loyalty programmes.
+const CODE: &str = "ticket";
+
+/// The database of a node that runs OpenShow; `None` for another product.
+pub async fn open(product: Product, folder: &Path) -> anyhow::Result<Option<Database>> {
+    if product != Product::Show {
+        return Ok(None);
+    }
+    let file = folder.join(tickets::FILE);
+    let database = Database::open_sqlite::<TicketsMigrator>(&file).await;
+    database.map(Some).with_context(|| format!("cannot open the database {}", file.display()))
+}
+
+pub(crate) fn server(host: &mut Host, ground: &Ground) -> Grown {
+    let Some(database) = ground.tickets.clone() else { return Ok(None) };
+    Ok(Some(tickets::pages::pages(tickets::tree::grow(host, database).map_err(anyhow::Error::msg)?)))
+}
+
+/// `language` is that of refusals and tickets.
+pub(crate) fn participant(office: &Office, language: Language) -> ParticipantFactory {
+    let office = office.clone();
+    Arc::new(move || Box::new(Seats { office: office.clone(), language }))
+}
+
+struct Seats {
+    office: Office,
+    language: Language,
+}
+
+fn line(ticket: &Ticket) -> NewLine {
+    let (key, group) = (Some(ticket::key(ticket.grant.id)), Some(CODE.to_owned()));
+    NewLine {
+        code: ItemCode(CODE.to_owned()),
+        name: ticket.name(),
+        price: ticket.price.into(),
+        quantity: Quantity::ONE,
+        off: Vec::new(),
+        amount: Some(ticket.price),
+        vat_rate: ticket.vat,
+        vat: None,
+        source: LineSource::Label,
+        of_line: None,
+        traits: LineTraits { ticket: key, group, ..LineTraits::default() },
+    }
+}
+
+fn id_of(key: &Option<String>) -> Option<TicketId> {
+    ticket::read_key(key.as_ref()?)
+}
+
+fn wanted(books: &Books, is_paying: bool) -> Wanted {
+    let sale = books.receipt().filter(|receipt| receipt.opening().kind == ReceiptKind::Sale);
+    let kept = sale.iter().flat_map(|sale| sale.live_lines()).filter_map(|line| id_of(&line.traits.ticket)).collect();
+    let back = books.returned_lines().into_iter().filter(|_| is_paying);
+    let refunds = back.filter_map(|line| Some((id_of(&line.traits.ticket)?, line.amount))).collect();
+    Wanted { kept, refunds, is_paying, ..Wanted::default() }
+}
+
+/// Keeps the rest of the money. The price falls with it, so that it does not count as a discount.
+fn lower(line: &mut NewLine, percent: u32) {
+    let share = |sum: Money| to_money(sum.to_decimal() * Decimal::new(percent.into(), 2));
+    (line.amount, line.vat) = (line.amount.map(share), line.vat.map(share));
+    line.price = (line.amount.unwrap_or_default() + off::sum(&line.off)).into();
+}
+
+impl Seats {
+    fn refused(&self, refusal: Refusal) -> TillError {
+        let text = refusal.said(&tickets::words(self.language));
+        TillError::Refused { code: format!("tickets_{}", refusal.code()), text, facts: Box::default() }
+    }
+
+    /// If the lines cannot be committed after all, the receipt's next change or its end releases the seats.
+    async fn add(&self, order: Order, books: &Books) -> Result<Vec<Record>, TillError> {
+        if books.next_kind() != ReceiptKind::Sale {
+            return Err(self.refused(Refusal::NotOnSale));
+        }
+        // A receipt in payment takes no lines, and must keep its seats pinned.
+        books.adding(Vec::new())?;
+        let added = self.office.add(books.uid(), wanted(books, false), order).await;
+        books.adding(added.map_err(|refusal| self.refused(refusal))?.iter().map(line).collect())
+    }
+
+    async fn answer(&self, moment: Moment<'_>, books: &Books) -> Result<Vec<Record>, TillError> {
+        let done = match moment {
+            Moment::Scanned(code) => match Order::read(code) {
+                Some(order) => return self.add(order, books).await,
+                None => Ok(()),
+            },
+            Moment::Changed | Moment::Paying => {
+                let wanted = wanted(books, matches!(moment, Moment::Paying));
+                let has_hold = self.office.views.borrow().holds.contains(&books.uid());
+                if books.receipt().is_none() || (!has_hold && wanted.refunds.is_empty() && wanted.kept.is_empty()) {
+                    return Ok(Vec::new());
+                }
+                self.office.want(books.uid(), wanted).await
+            }
+            Moment::Ended(ended) => {
+                let lines = ended.receipt.lines.iter().filter(|line| !line.voided);
+                let amounts: BTreeMap<_, _> =
+                    lines.filter_map(|line| Some((id_of(&line.ticket)?, line.amount))).collect();
+                let ending = match ended.receipt.kind {
+                    _ if !ended.is_closed() => Ending::Cancelled,
+                    ReceiptKind::Sale => Ending::Sale(amounts),
+                    ReceiptKind::Return => Ending::Return(amounts),
+                };
+                self.office.end(ended.receipt.uid, ending).await
+            }
+            Moment::Unknown(receipt) => self.office.end(receipt, Ending::Unknown).await,
+            Moment::Adding { .. } | Moment::Pinned => Ok(()),
+        };
+        done.map(|()| Vec::new()).map_err(|refusal| self.refused(refusal))
+    }
+
+    async fn quote(&self, lines: &mut [NewLine]) -> Result<(), Refusal> {
+        let lines: Vec<_> = lines.iter_mut().filter_map(|line| Some((id_of(&line.traits.ticket)?, line))).collect();
+        if lines.is_empty() {
+            return Ok(());
+        }
+        if lines.iter().any(|(_, line)| line.quantity != Quantity::ONE) {
+            return Err(Refusal::WholeTickets);
+        }
+        let percents: Vec<u32> = self.office.ask(&Request::Quote(lines.iter().map(|(id, _)| *id).collect())).await?;
+        lines
+            .into_iter()
+            .zip(percents)
+            .filter(|(_, percent)| *percent < 100)
+            .for_each(|((_, line), it)| lower(line, it));
+        Ok(())
+    }
+}
+
+impl Participant for Seats {
+    fn at<'a>(&'a mut self, moment: Moment<'a>, books: &'a Books) -> Answer<'a> {
+        self.answer(moment, books).boxed_local()
+    }
+
+    fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
+        std::future::ready(self.office.views.borrow().holds.clone()).boxed_local()
+    }
+
+    fn price_return<'a>(&'a mut self, lines: &'a mut [NewLine]) -> LocalBoxFuture<'a, Result<(), TillError>> {
+        async { self.quote(lines).await.map_err(|refusal| self.refused(refusal)) }.boxed_local()
+    }
+
+    fn paper(&mut self) -> Option<Slip> {
+        let paper = self.office.views.borrow().paper.clone()?;
+        Some(paper.ticket.slip(&paper.issue, paper.is_copy, &tickets::words(self.language)))
+    }
+
+    fn printed(&mut self) -> LocalBoxFuture<'_, ()> {
+        self.office.step(|counter| counter.printed()).map(drop).boxed_local()
+    }
+}

@@ -1,0 +1,11 @@
+//! OpenShow through real nodes, databases, links and emulated devices.
+
+mod evening;
+mod gates;
+mod house;
+mod invariants;
+mod pages;
+mod plans;
+mod refunds;
+mod rush;
+mod sales;

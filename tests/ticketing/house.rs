@@ -1,0 +1,302 @@
+//! A venue for tests and benches: a head office, a store server, tills with open shifts, and gates.
+
+use std::collections::BTreeSet;
+
+use chrono::{NaiveDateTime, TimeDelta};
+use domain::ids::{OperatorNumber, StoreId, TillId};
+use domain::money::Money;
+use domain::tender::TenderKind;
+use messages::v1::licence::Product;
+use messages::v1::receipt::Receipt;
+use messages::v1::till::{ReturnLine, TillCommand, TillError, TillReply};
+use program::settings::Sections;
+use runtime::clock::Clock;
+use serde_json::{Value, json};
+use store_node::chain::{Chain, ChainOptions};
+use store_node::demo::cinema as demo;
+use tickets::Now;
+use tickets::counter::View;
+use tickets::office::Office;
+use tickets::plan::drawn::{self, Row};
+use tickets::plan::{Design, HallId, SeatNo};
+use tickets::programme::SessionId;
+use tickets::refusal::Refusal;
+use tickets::reports::Report;
+use tickets::seats::{Mark, SeatMap, SeatState};
+use tickets::setup::{Gate, Setup};
+use tickets::ticket::Order;
+use tickets::tree::TicketServer;
+use tickets::venue::Venue;
+use tickets::venue::planning::Run;
+
+use crate::catering::cafe::{PATIENCE, until};
+use crate::catering::line::{self, Line};
+
+/// Halls of the demonstration. In both, the first seats are Standard and Comfort respectively.
+pub(crate) const RED: HallId = 1;
+pub(crate) const THEATRE: HallId = 4;
+/// Gates are the tills from this number on, named "G1", "G2" and so on.
+pub(crate) const FIRST_GATE: u32 = 101;
+
+pub(crate) struct House {
+    pub(crate) chain: Chain,
+    pub(crate) store: StoreId,
+    pub(crate) line: Line,
+    pub(crate) folder: tempfile::TempDir,
+}
+
+pub(crate) fn money(text: &str) -> Money {
+    text.parse().expect("an amount")
+}
+
+/// A hall of equal rows in the zone Standard.
+pub(crate) fn block(name: &str, rows: u32, seats: u32) -> Design {
+    let row =
+        Row { row: format!("1-{rows}"), seats: format!("1-{seats}"), zone: "Standard".to_owned(), ..Row::default() };
+    Design {
+        name: name.to_owned(),
+        draft: drawn::draw(std::slice::from_ref(&row)).expect("rows"),
+        drawing: vec![row],
+        ..Design::default()
+    }
+}
+
+/// A plan from pretix's editor: rows of fifty seats with an aisle in the middle, listed from right to left.
+pub(crate) fn plan_file(name: &str, rows: u32) -> Value {
+    let seat = |row: u32, seat: u32| {
+        let position = json!({ "x": 25.04 * f64::from(seat + u32::from(seat > 25) * 2), "y": 2.84e-14 });
+        json!({ "seat_guid": format!("Floor-{row}-{seat}"), "seat_number": seat.to_string(), "position": position, "category": "Standard" })
+    };
+    let row = |row: u32| {
+        let seats = Value::from_iter((1..=50).rev().map(|number| seat(row, number)));
+        json!({ "row_number": row.to_string(), "position": { "x": 40, "y": 30 * row }, "seats": seats })
+    };
+    let zone =
+        json!({ "name": "Floor", "position": { "x": 0, "y": 0 }, "rows": Value::from_iter((1..=rows).map(row)) });
+    json!({ "name": name, "categories": [{ "name": "Standard", "color": "#D45629" }], "size": { "width": 1500, "height": 1500 }, "zones": [zone] })
+}
+
+/// At their first tariffs.
+pub(crate) fn seats(session: SessionId, seats: impl IntoIterator<Item = SeatNo>) -> Order {
+    Order::Seats { session, seats: seats.into_iter().map(|seat| (seat, String::new())).collect() }
+}
+
+/// The demonstration's set-up, with that many gates.
+pub(crate) fn setup(gates: u32) -> Setup {
+    let gate = |at: u32| Gate { name: format!("G{}", at + 1), till: Some(FIRST_GATE + at), admits: Vec::new() };
+    Setup { gates: (0..gates).map(gate).collect(), ..demo::setup() }
+}
+
+/// A film in any hall but the theatre, where it is a play.
+pub(crate) fn run(hall: HallId, series: &str, starts: Vec<NaiveDateTime>) -> Run {
+    let (show, scale) = if hall == THEATRE { ("The Seagull", "Theatre") } else { ("The Long Tide", "Cinema") };
+    Run { show: show.to_owned(), hall, scale: scale.to_owned(), series: series.to_owned(), starts }
+}
+
+impl House {
+    pub(crate) async fn open(tills: u32, gates: u32) -> House {
+        let clock = Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time"));
+        House::open_with(tills, gates, clock, Sections::default()).await
+    }
+
+    pub(crate) async fn open_with(tills: u32, gates: u32, clock: Clock, sections: Sections) -> House {
+        let (folder, store) = (tempfile::tempdir().expect("a folder"), StoreId::new("S1").expect("a code"));
+        let (mut options, line) = (ChainOptions::new(folder.path().to_owned(), clock), Line::new());
+        (options.product, options.features) = (Product::Show, line::features);
+        options.sections.insert(store.to_string(), sections.with(line.clone()));
+        let mut house = House { chain: Chain::start(options).await.expect("the chain starts"), store, line, folder };
+        house.chain.put_items(demo::items()).await.expect("the goods are published");
+        house.chain.ensure_store(&house.store).await.expect("the store starts");
+        for design in demo::halls() {
+            house.add_hall(design).await;
+        }
+        house.set_up(setup(gates)).await;
+        for number in (1..=tills).chain(FIRST_GATE..FIRST_GATE + gates) {
+            house.chain.ensure_till(&house.store, TillId(number)).await.expect("the till starts");
+        }
+        for number in 1..=tills {
+            house.open_shift(number).await;
+        }
+        house.agree().await;
+        house
+    }
+
+    pub(crate) async fn open_shift(&self, till: u32) {
+        let (operator, pin) = (OperatorNumber(till.to_string()), "1111".to_owned());
+        self.key(till, TillCommand::OpenShift { operator, pin, float: money("50000") }).await.expect("the shift opens");
+    }
+
+    pub(crate) fn server(&self) -> TicketServer {
+        self.chain
+            .store(&self.store)
+            .expect("the store runs")
+            .site
+            .ground::<TicketServer>()
+            .expect("it has one")
+            .clone()
+    }
+
+    pub(crate) async fn venue<T: Send + 'static>(&self, step: impl FnOnce(&mut Venue, Now) -> T + Send + 'static) -> T {
+        self.server().venue.run(|venue, now| Ok::<_, Refusal>(step(venue, now))).await.expect("an answer")
+    }
+
+    pub(crate) async fn add_hall(&self, design: Design) -> HallId {
+        self.venue(|venue, now| venue.put_hall(None, design, now)).await.expect("the hall is stored")
+    }
+
+    pub(crate) async fn set_up(&self, setup: Setup) {
+        self.venue(|venue, now| venue.put_setup(setup, now)).await.expect("the set-up is stored");
+    }
+
+    /// Sessions that start in that many minutes. Doors open 45 minutes before.
+    pub(crate) async fn plan(
+        &self,
+        hall: HallId,
+        series: &str,
+        minutes: impl IntoIterator<Item = i64>,
+    ) -> Vec<SessionId> {
+        let now = self.chain.clock().now().naive_local();
+        let run = run(hall, series, minutes.into_iter().map(|it| now + TimeDelta::minutes(it)).collect());
+        let ids = self.venue(|venue, now| venue.plan(run, now)).await.expect("they are planned");
+        self.agree().await;
+        ids
+    }
+
+    /// One whose doors are open, and that can still be reserved.
+    pub(crate) async fn session(&self, hall: HallId) -> SessionId {
+        self.plan(hall, "", [40]).await[0]
+    }
+
+    pub(crate) fn office(&self, till: u32) -> &Office {
+        self.chain.till(&self.store, TillId(till)).expect("the till runs").office.as_ref().expect("it has an office")
+    }
+
+    pub(crate) async fn sees(&self, till: u32, what: &str, is_so: impl Fn(&View) -> bool) {
+        until(&format!("{what} at {till}"), async || is_so(&self.office(till).views.borrow()).then_some(())).await;
+    }
+
+    /// Waits until every machine is online and in step with the server, and has no receipt left to report.
+    pub(crate) async fn agree(&self) {
+        until("all machines agree", async || {
+            let (programme, halls) = self.venue(|venue, _| (venue.programme(), venue.halls())).await;
+            for (_, till) in self.chain.tills() {
+                let office = self.office(till.0);
+                let has_receipt = !self.chain.view(&self.store, till).await.ok()?.lines.is_empty();
+                let view = office.views.borrow().clone();
+                let has_plans =
+                    halls.iter().all(|(id, hall)| view.plans.get(id).is_some_and(|it| it.seats == hall.plan.seats));
+                let is_told = view.unsent == 0 && (has_receipt || view.holds.is_empty());
+                let is_open =
+                    office.step(|it| tickets::writer::State::observe(it)["admits_alone"] == true).await.ok()?;
+                let is_current = view.programme.version == programme.version && is_open == view.gate(till).is_some();
+                (view.is_online && has_plans && is_told && is_current).then_some(())?;
+            }
+            Some(())
+        })
+        .await;
+    }
+
+    /// Cuts or mends the line of a till or a gate, and waits until it has noticed.
+    pub(crate) async fn link(&mut self, till: u32, is_up: bool) {
+        self.chain.set_till_link(&self.store, TillId(till), is_up).await.expect("the till answers");
+        self.sees(till, "the state of the line", |view| view.is_online == is_up).await;
+    }
+
+    /// Kills and restarts a machine that is cut off. The server is away meanwhile, or it would get through at its start.
+    pub(crate) async fn crash_alone(&mut self, till: u32) {
+        self.chain.kill_store(&self.store).await.expect("it dies");
+        self.chain.crash_till(&self.store, TillId(till)).await.expect("it comes back");
+        self.chain.crash_store(&self.store).await.expect("it comes back");
+    }
+
+    pub(crate) async fn allot(&self, till: u32, session: SessionId, seats: impl IntoIterator<Item = SeatNo>) {
+        let seats: BTreeSet<SeatNo> = seats.into_iter().collect();
+        let (mark, allotted) = (Mark::Allotted(TillId(till)), seats.clone());
+        self.venue(move |venue, now| venue.mark(session, &allotted, &mark, "admin", now)).await.expect("they are free");
+        self.sees(till, "the allotment", |view| view.allotted.get(&session).is_some_and(|own| own.is_superset(&seats)))
+            .await;
+    }
+
+    /// Moves the clock, and ends what has run out.
+    pub(crate) async fn pass(&self, minutes: i64) {
+        self.chain.clock().set(self.chain.clock().now() + TimeDelta::minutes(minutes));
+        self.venue(Venue::tick).await;
+    }
+
+    pub(crate) async fn map(&self, session: SessionId) -> SeatMap {
+        self.venue(move |venue, _| venue.map(session)).await.expect("the session exists")
+    }
+
+    pub(crate) async fn count(&self, session: SessionId, state: SeatState) -> usize {
+        self.map(session).await.count(state)
+    }
+
+    pub(crate) async fn key(&self, till: u32, command: TillCommand) -> Result<TillReply, TillError> {
+        self.chain.ask(&self.store, TillId(till), PATIENCE, command).await.expect("the till answers")
+    }
+
+    /// Returns what is due, or the code of the refusal.
+    pub(crate) async fn add(&self, till: u32, order: Order) -> Result<Money, String> {
+        let reply = self.key(till, TillCommand::Scan { data: order.code(), quantity: None }).await;
+        reply.map(|reply| reply.due.expect("something is due")).map_err(|error| error.code().to_owned())
+    }
+
+    pub(crate) async fn pay(&self, till: u32, tender: TenderKind, amount: Money) -> Result<Receipt, String> {
+        let reply = self.key(till, TillCommand::Pay { tender, amount, number: None }).await;
+        reply.map(|reply| *reply.receipt.expect("it is covered")).map_err(|error| error.code().to_owned())
+    }
+
+    /// Returns the receipt and the codes on the printed tickets.
+    pub(crate) async fn sell(&self, till: u32, order: Order) -> (Receipt, Vec<String>) {
+        let due = self.add(till, order).await.expect("the seats are claimed");
+        let receipt = self.pay(till, TenderKind::Cash, due).await.expect("the receipt closes");
+        let codes = self.printed(till, receipt.lines.len()).await;
+        (receipt, codes)
+    }
+
+    /// Waits for that many tickets, and tears them off.
+    pub(crate) async fn printed(&self, till: u32, count: usize) -> Vec<String> {
+        let printer = self.chain.desk(&self.store, TillId(till)).expect("the till runs").printer;
+        let codes = || {
+            printer
+                .paper()
+                .iter()
+                .filter_map(|it| Some(it.strip_prefix("[QR: ")?.strip_suffix(']')?.to_owned()))
+                .collect::<Vec<_>>()
+        };
+        until("the tickets are printed", async || (codes().len() >= count).then_some(())).await;
+        self.sees(till, "nothing left to print", |view| view.unprinted == 0).await;
+        let codes = codes();
+        printer.tear_off();
+        assert_eq!(codes.len(), count);
+        codes
+    }
+
+    /// Returns what was paid back, or the code of the refusal.
+    pub(crate) async fn refund(&self, till: u32, sale: &Receipt, line: u32) -> Result<Money, String> {
+        let lines = vec![ReturnLine { line, quantity: domain::quantity::Quantity::ONE }];
+        let reply = self.key(till, TillCommand::Return { of: Some(sale.uid), lines, tender: TenderKind::Cash }).await;
+        reply.map(|reply| reply.receipt.expect("it is paid back").total).map_err(|error| error.code().to_owned())
+    }
+
+    /// Of all days.
+    pub(crate) async fn report(&self, report: Report) -> Vec<Value> {
+        let days = [2000, 2100].map(|year| chrono::NaiveDate::from_yo_opt(year, 1).expect("a day"));
+        let table = report.run(&self.server().database.reader, days).await.expect("the report runs");
+        serde_json::from_value(web::report::render::json(&table)).expect("rows")
+    }
+
+    /// Their kinds, the oldest first.
+    pub(crate) async fn incidents(&self) -> Vec<String> {
+        self.report(Report::Incidents)
+            .await
+            .iter()
+            .rev()
+            .map(|row| row["what"].as_str().expect("a word").to_owned())
+            .collect()
+    }
+
+    pub(crate) async fn close(self) {
+        self.chain.stop().await;
+    }
+}
