@@ -1,4 +1,4 @@
-//! The simulated shoppers of the demo.
+//! The simulated customers of the demo.
 
 use std::time::Duration;
 
@@ -18,4 +18,15 @@ fn a_demo_that_is_started_again_days_later_opens_a_new_shift() {
         .await;
         shopper.abort();
     });
+}
+
+#[test]
+fn the_venue_sells_tickets_and_admits_guests() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut demo = std::process::Command::new(crate::processes::program::binary("store-node"));
+    demo.args(["demo", "--product", "show", "--for", "10s", "--listen", "127.0.0.1:0"]).env("TMPDIR", folder.path());
+    let ended = demo.output().unwrap();
+    let said = String::from_utf8_lossy(&ended.stdout);
+    assert!(ended.status.success() && said.contains("The head office agrees"), "{said}");
+    assert!(said.contains("The gate admitted") && !said.contains("Tickets: 0,"), "{said}");
 }

@@ -7,5 +7,6 @@ mod invariants;
 mod pages;
 mod plans;
 mod refunds;
+mod restores;
 mod rush;
 mod sales;

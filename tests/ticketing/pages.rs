@@ -1,5 +1,7 @@
 //! The pages and the interface, from an empty store to a reservation that is paid at a till.
 
+use domain::ids::{OperatorNumber, TillId};
+use messages::v1::catalogue::Role;
 use program::settings::Sections;
 use reqwest::{Client, Method, StatusCode};
 use runtime::clock::Clock;
@@ -10,7 +12,7 @@ use tickets::ticket::Order;
 
 use super::house::*;
 use crate::catering::browser::Browser;
-use crate::catering::cafe::until;
+use crate::catering::cafe::{PATIENCE, until};
 use crate::catering::visitor::{PASSWORD, Visitor};
 use crate::sandbox::in_system;
 
@@ -232,6 +234,61 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
         })
         .await;
         browser.close().await;
+        house.close().await;
+    });
+}
+
+#[test]
+fn an_usher_has_a_camera_and_is_the_second_person_of_a_write_off_and_nothing_more() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        let (session, admin) = (house.session(RED).await, Visitor::admin_of(&house.chain, &house.store).await);
+        let code = house.sell(1, seats(session, [0])).await.1.remove(0);
+        house.allot(1, session, 1..4).await;
+        house
+            .chain
+            .put_operator(OperatorNumber("7".into()), "Anna".into(), "7777".into(), Role::Cashier, None)
+            .await
+            .expect("an operator");
+        house.chain.settle_catalogue(&house.store, TillId(1), PATIENCE).await.expect("the staff list arrives");
+        let usher = Visitor::sign_in(&admin.at, "7", "7777").await.expect("a session");
+        let status = async |method, path| usher.ask(method, path).send().await.expect("an answer").status();
+        assert_eq!(usher.ask(Method::GET, "/").send().await.expect("an answer").headers()["location"], "/gate");
+        for path in ["/sessions", "/sessions/1", "/halls/1", "/tickets/setup", "/tickets/sales"] {
+            assert_eq!([status(Method::GET, path).await, status(Method::POST, path).await], [403, 403], "{path}");
+        }
+
+        // Grey on grey, at a slant.
+        let qr = qrcode::QrCode::new(&code).expect("it fits");
+        let pixel = |at: usize| {
+            let (x, y) = ((at % 480) as f64 - 240.0, (at / 480) as f64 - 240.0);
+            let [x, y] = [0.95 * x - 0.3 * y, 0.3 * x + 0.95 * y]
+                .map(|it| (it / 6.0 + qr.width() as f64 / 2.0).floor() as isize as usize);
+            if x.max(y) < qr.width() && qr[(x, y)] == qrcode::Color::Dark { 70_u8 } else { 180 }
+        };
+        let frame = async |side: usize, pixels: Vec<u8>| {
+            usher.ask(Method::POST, &format!("/gate/frame?side={side}")).body(pixels).send().await.expect("an answer")
+        };
+        let seen = async |pixels| frame(480, pixels).await.json::<Option<String>>().await.expect("JSON");
+        assert_eq!(
+            [seen((0..480 * 480).map(pixel).collect()).await, seen(vec![128; 480 * 480]).await],
+            [Some(code.clone()), None]
+        );
+        assert_eq!(frame(481, vec![0; 480]).await.status(), 400);
+
+        let act = |action| [("do", action), ("till", "1")];
+        assert!(usher.post("/tickets/tills", &act("ask")).await.is_err());
+        admin.post("/tickets/tills", &act("ask")).await.expect("asked");
+        assert!(
+            admin
+                .post("/tickets/tills", &act("confirm"))
+                .await
+                .expect_err("alone")
+                .contains("A second person must sign in")
+        );
+        usher.post("/tickets/tills", &act("confirm")).await.expect("confirmed");
+        house.agree().await;
+        assert_eq!(house.count(session, Free).await, 193);
         house.close().await;
     });
 }

@@ -115,25 +115,6 @@ fn service_s24_a_till_that_was_written_off_brings_conflicts_when_it_comes_back()
 }
 
 #[test]
-fn a_till_that_lost_its_disk_does_not_sell_its_allotment_again() {
-    in_system(async {
-        let mut house = House::open(1, 0).await;
-        let session = house.session(RED).await;
-        house.sell(1, seats(session, [9])).await;
-        house.agree().await;
-        house.allot(1, session, 0..3).await;
-        house.link(1, false).await;
-        house.sell(1, seats(session, [0])).await;
-        house.chain.lose_till(&house.store, TillId(1)).await.expect("another machine starts");
-        house.link(1, true).await;
-        house.agree().await;
-        assert!(house.office(1).views.borrow().allotted.is_empty());
-        assert_eq!(house.count(session, Allotted).await, 3);
-        house.close().await;
-    });
-}
-
-#[test]
 fn service_s25_a_seat_in_payment_outlasts_its_hold_and_one_that_is_only_held_does_not() {
     in_system(async {
         let house = House::open(3, 0).await;

@@ -116,7 +116,7 @@ impl Permissions {
     pub fn allow(&self, asked: Asked) -> bool {
         let has_right = self.rights.contains(&asked.right());
         match asked {
-            Asked::Right(_) | Asked::Given { .. } | Asked::ShiftInGrace => has_right,
+            Asked::Right(_) | Asked::Given { .. } | Asked::ShiftInGrace | Asked::FullRefund => has_right,
             Asked::SettleBySlip => has_right || self.rights.contains(&Right::Approve),
             Asked::Discount { hundredths } => has_right && hundredths <= self.discount_hundredths_max,
             Asked::Voids { sum } => has_right && sum <= self.voids_max,
@@ -132,7 +132,9 @@ impl Permissions {
             Asked::ReturnsWithoutReceipt { .. } => {
                 Asked::ReturnsWithoutReceipt { sum: self.returns_without_receipt_max }
             }
-            Asked::Right(_) | Asked::Given { .. } | Asked::SettleBySlip | Asked::ShiftInGrace => return None,
+            Asked::Right(_) | Asked::Given { .. } | Asked::SettleBySlip | Asked::ShiftInGrace | Asked::FullRefund => {
+                return None;
+            }
         };
         self.allow(most).then_some(most)
     }
@@ -164,6 +166,8 @@ pub enum Asked {
     SettleBySlip,
     /// Open a shift although the licence needs attention.
     ShiftInGrace,
+    /// Refund a ticket in full although the venue's rules give less, as for illness.
+    FullRefund,
 }
 
 impl Asked {
@@ -175,7 +179,7 @@ impl Asked {
             Asked::ReturnsWithoutReceipt { .. } => Right::ReturnWithoutReceipt,
             Asked::Given { .. } => Right::GiveOverLimit,
             Asked::SettleBySlip => Right::ResolveConflict,
-            Asked::ShiftInGrace => Right::Approve,
+            Asked::ShiftInGrace | Asked::FullRefund => Right::Approve,
         }
     }
 }

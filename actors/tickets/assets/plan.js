@@ -21,7 +21,9 @@ function choose(some, isOn) {
   const chosen = seats.filter(isChosen).map((seat) => seat.id);
   for (const input of document.querySelectorAll("input[name=seats]")) input.value = chosen.join();
   const count = document.getElementById("plan-chosen");
-  if (count && count.textContent !== String(chosen.length)) count.textContent = chosen.length;
+  // On a phone the row's label is often scrolled out of sight.
+  const text = last && isChosen(last) ? `${chosen.length} (${last.label})` : String(chosen.length);
+  if (count && count.textContent !== text) count.textContent = text;
 }
 
 function show(map) {
@@ -67,9 +69,10 @@ function neighbour(from, [dx, dy]) {
 // With Shift: all seats in the rectangle from the last one to this.
 function toggle(seat, isRange) {
   const within = (a, b, c) => c >= Math.min(a, b) - 8 && c <= Math.max(a, b) + 8;
-  if (isRange && last) choose(seats.filter(({ x, y }) => within(last.x, seat.x, x) && within(last.y, seat.y, y)), true);
-  else choose([seat], !isChosen(seat));
+  const from = isRange ? last : null;
   last = seat;
+  if (from) choose(seats.filter(({ x, y }) => within(from.x, seat.x, x) && within(from.y, seat.y, y)), true);
+  else choose([seat], !isChosen(seat));
 }
 
 const seatOf = (event) => seats.find(({ element }) => element.contains(event.target));

@@ -8,6 +8,7 @@ mod sync;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use chrono::NaiveDateTime;
 use domain::ids::{ReceiptId, TillId};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -39,6 +40,7 @@ struct Own {
     /// The server's versions that are stored here.
     allotment: u64,
     usages: u64,
+    run: u64,
     /// See [`Report::gate`](crate::wire::Report::gate).
     gate: (u64, bool),
     /// The server knows that this gate decides alone, and has told it everything from before.
@@ -63,6 +65,8 @@ pub struct Counter {
     allotted: One<Allotment>,
     holds: Table<ReceiptId, Hold>,
     facts: Table<u64, Fact>,
+    /// Sales and refunds that the server has, with the local time until which they are kept for its restore.
+    reported: Table<u64, (NaiveDateTime, Fact)>,
     papers: Table<u64, Paper>,
     /// The tickets of the last sale.
     last: One<Vec<Paper>>,
@@ -127,6 +131,7 @@ impl State for Counter {
             ("allotted", &mut self.allotted),
             ("hold", &mut self.holds),
             ("fact", &mut self.facts),
+            ("reported", &mut self.reported),
             ("paper", &mut self.papers),
             ("last", &mut self.last),
             ("usage", &mut self.usages),

@@ -1,4 +1,4 @@
-//! What is kept for good: sales and refunds, the history of each seat, and incidents; and the reports made of them.
+//! Sales, refunds and incidents, which are kept for good; the history of live sessions' seats; and the reports.
 
 use chrono::{NaiveDate, NaiveDateTime};
 use domain::ids::TillId;
@@ -7,6 +7,7 @@ use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr, Statement, Value};
 use web::report::{Cell, Column, Kind, Table};
 
 use crate::Now;
+use crate::programme::SessionId;
 use crate::seats::{SeatRef, SeatState};
 use crate::ticket::{Issue, Ticket};
 use crate::writer::{inserts, sql};
@@ -19,7 +20,7 @@ const HISTORY_SHOWN_MAX: i64 = 200;
 #[strum(serialize_all = "snake_case")]
 pub(crate) enum Incident {
     WrittenOff,
-    /// By a till that was written off. The seat was still free.
+    /// By a till that was written off, or after the backup that the server was restored from. The seat was still free.
     SoldLate,
     SoldTwice,
     AdmittedTwice,
@@ -30,8 +31,8 @@ pub(crate) enum Incident {
 /// Rows for the next commit.
 #[derive(Debug, Default)]
 pub(crate) struct Log {
-    /// In order, because a seat may be refunded and sold within one commit.
-    refunds: Vec<Statement>,
+    /// In order and before the rest, because a seat may be refunded and sold within one commit.
+    first: Vec<Statement>,
     sales: Vec<[Value; 18]>,
     history: Vec<[Value; 5]>,
     incidents: Vec<[Value; 4]>,
@@ -86,15 +87,19 @@ impl Log {
     ) {
         self.sales.push(sale_row(ticket, issue, certificate, (now.naive_local(), -1, false, till, amount)));
         if let Some((session, seat)) = freed {
-            self.refunds.extend(inserts("INSERT INTO sale", std::mem::take(&mut self.sales)));
+            self.first.extend(inserts("INSERT INTO sale", std::mem::take(&mut self.sales)));
             let vacate = "UPDATE sale SET has_seat = 0 WHERE session = ? AND seat = ? AND has_seat = 1";
-            self.refunds.push(sql(vacate, [session.into(), seat.into()]));
+            self.first.push(sql(vacate, [session.into(), seat.into()]));
         }
     }
 
     /// `who` is empty if time has run out.
     pub(crate) fn seat(&mut self, now: Now, (session, seat): SeatRef, state: SeatState, who: &str) {
         self.history.push([time(now.naive_local()), session.into(), seat.into(), state.name().into(), who.into()]);
+    }
+
+    pub(crate) fn forget_history(&mut self, session: SessionId) {
+        self.first.push(sql("DELETE FROM history WHERE session = ?", [session.into()]));
     }
 
     pub(crate) fn incident(&mut self, now: Now, what: Incident, who: &str, about: String) {
@@ -104,7 +109,7 @@ impl Log {
 
     pub(crate) fn statements(self) -> Vec<Statement> {
         let (sales, history) = (inserts("INSERT INTO sale", self.sales), inserts("INSERT INTO history", self.history));
-        [self.refunds, sales, history, inserts("INSERT INTO incident", self.incidents)].concat()
+        [self.first, sales, history, inserts("INSERT INTO incident", self.incidents)].concat()
     }
 }
 

@@ -99,6 +99,8 @@ pub struct Venue {
     /// The version up to which each gate has stored its usages, and has reported all that it did before.
     acknowledged: BTreeMap<TillId, u64>,
     swept: Option<Now>,
+    /// See [`News::run`](crate::wire::News::run).
+    run: u64,
     log: Log,
 }
 
@@ -120,6 +122,7 @@ impl State for Venue {
     }
 
     fn loaded(&mut self, now: Now) {
+        self.run = rand::random();
         self.index();
         self.publish(now);
     }
@@ -253,6 +256,7 @@ impl Venue {
 
     fn forget_old(&mut self, now: Now) {
         let oldest = now.naive_local() - KEPT;
+        self.sessions.iter().filter(|(_, it)| it.ends <= oldest).for_each(|(id, _)| self.log.forget_history(*id));
         self.sessions.retain(|_, session| session.ends > oldest);
         let live: BTreeSet<SessionId> = self.sessions.keys().copied().collect();
         self.seats.retain(|(session, _), _| live.contains(&session));
@@ -262,7 +266,8 @@ impl Venue {
         for till in Vec::from_iter(self.machines.keys().copied()) {
             self.machines.or_insert(till, Machine::default).recalled.retain(|(session, _), _| live.contains(session));
         }
-        self.loaded(now);
+        self.index();
+        self.publish(now);
     }
 }
 

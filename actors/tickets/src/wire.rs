@@ -95,6 +95,8 @@ pub struct Report {
 pub struct News {
     /// If it has changed. It then travels alone.
     pub programme: Option<Arc<Programme>>,
+    /// Differs after each start of the server, which may have been restored from a backup.
+    pub run: u64,
     pub allotment: Option<(u64, Allotment)>,
     /// Changes of the tickets whose home it is, up to the version `usages_to`.
     pub usages: Vec<Usage>,

@@ -161,7 +161,11 @@ impl Participants {
         }
         for _ in 0..PAPERS_AT_ONCE_MAX {
             let Some((slip, one)) = self.all.iter_mut().find_map(|one| Some((one.paper()?, one))) else { return false };
-            self.is_printer_down = !devices.print_with_code(books, &slip).await;
+            let printed = devices.print_with_code(books, &slip).await;
+            if let (Err(error), false) = (&printed, self.is_printer_down) {
+                tracing::warn!(till = %books.settings.till, error, "papers wait for the printer");
+            }
+            self.is_printer_down = printed.is_err();
             if self.is_printer_down {
                 return false;
             }

@@ -180,7 +180,11 @@ impl Books {
         let amount = match grant.asked {
             Asked::Voids { sum } | Asked::ReturnsWithoutReceipt { sum } => Some(sum),
             Asked::Given { put_back, gift_load, .. } => Some(put_back + gift_load),
-            Asked::Right(_) | Asked::Discount { .. } | Asked::SettleBySlip | Asked::ShiftInGrace => None,
+            Asked::Right(_)
+            | Asked::Discount { .. }
+            | Asked::SettleBySlip
+            | Asked::ShiftInGrace
+            | Asked::FullRefund => None,
         };
         let note = self.audit(AuditKind::Approved, grant.asked.right().name().to_owned(), grant.reason.clone());
         let (operator, approver) = (grant.requester, Some(grant.approver));

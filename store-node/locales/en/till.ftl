@@ -622,6 +622,7 @@ reason-licence-no-module = the licence does not include this module
 reason-licence-no-seat = no licensed seat is free for this till
 reason-licence-unlicensed = more than one store or two tills
 asks-licence = The licence needs attention.
+asks-full-refund = Allow a full refund of the ticket, whatever the venue's rules say.
 asks-licence-confirm = A supervisor must confirm this shift.
 refusal-not-licensed = not licensed to sell: open again for returns only
 refusal-returns-only = this shift is for returns only

@@ -629,6 +629,7 @@ reason-licence-no-module = модуль не входит в лицензию
 reason-licence-no-seat = в лицензии нет места для этой кассы
 reason-licence-unlicensed = больше одного магазина или двух касс
 asks-licence = Есть проблема с лицензией.
+asks-full-refund = Разрешите полный возврат билета вопреки правилам площадки.
 asks-licence-confirm = Открытие смены подтверждает старший.
 refusal-not-licensed = нет лицензии: повторите, чтобы делать только возвраты
 refusal-returns-only = эта смена только для возвратов

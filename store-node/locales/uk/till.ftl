@@ -631,6 +631,7 @@ reason-licence-no-module = модуль не входить до ліцензі�
 reason-licence-no-seat = у ліцензії немає місця для цієї каси
 reason-licence-unlicensed = понад один магазин або дві каси
 asks-licence = Є проблема з ліцензією.
+asks-full-refund = Дозвольте повне повернення квитка всупереч правилам майданчика.
 asks-licence-confirm = Відкриття зміни підтверджує старший.
 refusal-not-licensed = немає ліцензії: повторіть, щоб робити лише повернення
 refusal-returns-only = ця зміна лише для повернень

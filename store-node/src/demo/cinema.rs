@@ -34,7 +34,9 @@ pub(super) const FOLDER: &str = "openstore-demo-show";
 pub(super) const SIZE: &str = "a cinema of three halls and a theatre, with customers at two tills and a gate";
 const FLOAT: Money = Money::from_minor(500_000);
 /// Customers buy for one of the next few sessions.
-const CHOICE: usize = 6;
+const CHOICE: usize = 4;
+/// In each of them, for the visitor.
+const LEFT_FREE: usize = 30;
 const QUEUE_MAX: usize = 1_000;
 /// For the last sales to reach the server.
 const CLOSING: Duration = Duration::from_secs(2);
@@ -159,15 +161,9 @@ impl Cashier {
 
     async fn serve(&mut self) -> Option<()> {
         let office = self.node.office.clone()?;
-        let coming = office
-            .views
-            .borrow()
-            .programme
-            .coming(office.clock.now())
-            .iter()
-            .take(CHOICE)
-            .map(|(id, _)| *id)
-            .collect::<Vec<_>>();
+        let view = office.views.borrow().clone();
+        let coming = view.programme.coming(office.clock.now()).into_iter().map(|(id, _)| id);
+        let coming: Vec<_> = coming.filter(|id| view.free(*id) > LEFT_FREE).take(CHOICE).collect();
         let session = *coming.choose(&mut self.random)?;
         office.watch(Some(session)).await.ok()?;
         let (view, count) = (office.views.borrow().clone(), self.random.random_range(1..=4));

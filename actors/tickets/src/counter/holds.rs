@@ -79,6 +79,8 @@ impl Counter {
         let new = || Hold { declared: Declared { claim: Uuid::now_v7(), ..Declared::default() }, ..Hold::default() };
         let mut hold = self.holds.get(&receipt).cloned().unwrap_or_else(new);
         hold.tickets.retain(|ticket| wanted.kept.contains(&ticket.grant.id));
+        // Otherwise a line would be paid for, and no ticket would follow.
+        ensure(hold.tickets.len() == wanted.kept.len(), Refusal::ClaimLost)?;
         let mut seats: BTreeSet<SeatRef> = hold.tickets.iter().filter_map(Ticket::place).collect();
         hold.own.retain(|seat| seats.contains(seat));
         let others = self.holds.iter().filter(|(id, _)| **id != receipt).flat_map(|(_, hold)| &hold.own);

@@ -2,12 +2,17 @@
 
 use std::sync::Arc;
 
-use super::Counter;
+use chrono::TimeDelta;
+
+use super::{Counter, push};
 use crate::Now;
 use crate::code::Signer;
 use crate::plan::{HallId, Plan};
 use crate::ticket::Ticket;
 use crate::wire::{Fact, News, Report, fitting};
+
+/// As long as a link keeps documents for a node that has lost its database.
+const REPORTED_KEPT: TimeDelta = TimeDelta::days(35);
 
 impl Counter {
     pub fn report(&self) -> Report {
@@ -32,15 +37,21 @@ impl Counter {
     /// The server has taken the first `reported` facts. Returns whether to report again at once.
     pub fn heard(&mut self, reported: usize, news: News, now: Now) -> bool {
         for key in Vec::from_iter(self.facts.keys().take(reported).copied()) {
-            self.facts.remove(key);
+            if let Some(fact) = self.facts.remove(key) {
+                self.keep_reported(fact, now);
+            }
         }
         if let Some(programme) = news.programme {
             self.allotted.retain(|session, _| programme.sessions.contains_key(session));
             self.usages.retain(|_, usage| usage.grant.until.date() >= now.date_naive());
+            self.reported.retain(|_, (until, _)| *until > now.naive_local());
             *self.programme = programme;
             return true;
         }
         let mut own = self.own.clone();
+        if std::mem::replace(&mut own.run, news.run) != news.run {
+            self.report_again(now);
+        }
         let is_urgent = news.allotment.is_some() || !news.usages.is_empty() || !self.facts.is_empty();
         if let Some((version, mut seats)) = news.allotment {
             // The server does not know of these sales yet.
@@ -55,7 +66,12 @@ impl Counter {
             self.usages.get(&usage.grant.id).into_iter().flat_map(|it| &it.scans).for_each(|it| usage.add(it.clone()));
             self.usages.insert(usage.grant.id, usage);
         }
-        (own.usages, own.last_number) = (news.usages_to, own.last_number.max(news.last_number));
+        own.usages = news.usages_to;
+        if news.last_number > own.last_number {
+            // This database is new or restored. By its new key the server knows not to trust it with its old seats.
+            (own.last_number, own.seed) = (news.last_number, rand::random());
+            self.allotted.clear();
+        }
         if news.gate.0 >= own.gate.0 && news.gate != own.gate {
             // It was written off, or has lost its database.
             (own.gate.0, own.is_open) = (news.gate.0 + 1, false);
@@ -66,6 +82,24 @@ impl Counter {
         }
         (self.is_online, self.map, self.taken) = (true, news.map, news.taken);
         is_urgent
+    }
+
+    fn keep_reported(&mut self, fact: Fact, now: Now) {
+        let Fact::Ended { sold, refunded, .. } = &fact else { return };
+        let latest = now.naive_local() + REPORTED_KEPT;
+        let ends = sold.iter().map(|(ticket, _)| ticket.grant.until).chain(refunded.iter().map(|_| latest));
+        if let Some(until) = ends.max() {
+            push(&mut self.reported, (until.min(latest), fact));
+        }
+    }
+
+    /// Before anything newer: a seat may have been refunded and sold again since.
+    fn report_again(&mut self, now: Now) {
+        let old = self.reported.values().filter(|(until, _)| *until > now.naive_local()).map(|(_, fact)| fact);
+        let facts: Vec<Fact> = old.chain(self.facts.values()).cloned().collect();
+        self.reported.retain(|_, _| false);
+        self.facts.retain(|_, _| false);
+        facts.into_iter().for_each(|fact| push(&mut self.facts, fact));
     }
 
     /// A hall whose plan is missing or out of date.

@@ -7,7 +7,7 @@ use web::forms::{Filled, text};
 use web::refusal::Refusal;
 use web::texts::Words;
 
-use crate::plan::{Plan, Seat, SeatNo};
+use crate::plan::{Caption, Plan, Seat, SeatNo};
 use crate::seats::{SeatMap, SeatState};
 use crate::setup::Setup;
 
@@ -45,8 +45,8 @@ impl Picture<'_> {
 
     /// Left, top, width and height.
     fn frame(&self) -> [i32; 4] {
-        let points =
-            || self.seats().map(|(_, it)| (it.x, it.y)).chain(self.plan.captions.iter().map(|it| (it.x, it.y)));
+        let ends = |it: &Caption| [-1, 1].map(|side| (it.x + side * it.text.chars().count() as i32 * 5, it.y));
+        let points = || self.seats().map(|(_, it)| (it.x, it.y)).chain(self.plan.captions.iter().flat_map(ends));
         let span = |of: fn((i32, i32)) -> i32| {
             let least = points().map(of).min().unwrap_or(0) - MARGIN;
             (least, points().map(of).max().unwrap_or(0) + MARGIN - least)

@@ -61,7 +61,7 @@ async fn draw(page: &Manager, id: SessionId, seat: Option<SeatNo>, told: Told) -
 
     let table = Rows::new(&bookings)
         .text("number", |it| it.number)
-        .text("name", |it| it.name.clone())
+        .text("customer", |it| it.name.clone())
         .text("seats", |it| it.tickets.iter().map(|it| plan.name_of(it.grant.seat)).collect::<Vec<_>>().join(", "))
         .text("until", |it| moment(words, it.until));
     let reserved =

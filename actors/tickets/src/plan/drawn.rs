@@ -37,7 +37,8 @@ pub fn draw(rows: &[Row]) -> Result<Draft, Mistake> {
     for Row { row, seats, zone: own_zone, section: own_section } in rows {
         if !own_section.is_empty() && own_section != section {
             require!(is_plain(own_section, NAME_CHARS_MAX), "", "bad-name", name = own_section, max = NAME_CHARS_MAX);
-            (section, line) = (own_section, line + i32::from(line > 0));
+            (section, line) = (own_section, line + 1);
+            draft.captions.push(Caption { text: section.to_owned(), x: 0, y: line * ROW_PITCH });
         }
         zone = if own_zone.is_empty() { zone } else { own_zone };
         let words = seats.split([' ', ',']).filter(|word| !word.is_empty());

@@ -9,6 +9,7 @@ use web::texts::Words;
 
 use super::{Venue, who};
 use crate::admission::{Bar, Scan};
+use crate::programme::Session;
 use crate::refusal::{Refusal, ensure};
 use crate::reports::Incident;
 use crate::seats::{Mark, Slot, Taker};
@@ -78,7 +79,10 @@ impl Venue {
 
     fn sell(&mut self, till: TillId, claim: Uuid, ticket: Ticket, issue: Issue, now: Now) {
         let (id, mut bar) = (ticket.grant.id, None);
-        let exists = |(session, seat): &_| self.session(*session).is_ok_and(|(_, plan)| plan.seat(*seat).is_some());
+        // A server that was restored may have given the session's number to another one.
+        let is_same = |it: &Session| (it.hall, it.starts) == (ticket.grant.hall, ticket.starts);
+        let exists =
+            |(id, seat): &_| self.session(*id).is_ok_and(|(it, plan)| is_same(it) && plan.seat(*seat).is_some());
         let place = ticket.place().filter(exists);
         if let Some(seat) = place {
             let slot = self.slot(seat);

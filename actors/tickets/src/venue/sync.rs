@@ -91,6 +91,7 @@ impl Venue {
         };
         Ok(News {
             programme: None,
+            run: self.run,
             allotment: (report.allotment != machine.allotment).then(seats),
             has_more: changes.clone().nth(usages.len()).is_some(),
             usages_to: usages.last().map_or(usages_from, |usage| usage.version),

@@ -55,12 +55,11 @@ impl Devices {
         Ok(TillReply::default())
     }
 
-    /// For a paper that is worthless without its QR code, which needs a receipt printer. Returns whether it came out.
-    pub(crate) async fn print_with_code(&mut self, books: &Books, slip: &Slip) -> bool {
-        let Some(printer) = &mut self.printer else { return false };
+    /// For a paper that is worthless without its QR code, which needs a receipt printer. The error is a sentence.
+    pub(crate) async fn print_with_code(&mut self, books: &Books, slip: &Slip) -> Result<(), String> {
+        let printer = self.printer.as_mut().ok_or("the till has no receipt printer")?;
         let document = rows::document(&slip.rows, &slip.code, books.section::<ReceiptText>().columns as usize);
-        let printed = printer.print(&document).await;
-        printed.inspect_err(|error| tracing::warn!(till = %books.settings.till, %error, "a paper waits")).is_ok()
+        printer.print(&document).await.map_err(|error| error.to_string())
     }
 
     /// Opens the drawer and prints, once the receipt is stored. A restart does not repeat this.

@@ -110,7 +110,8 @@ pub fn setup() -> Setup {
 pub(super) fn fill(venue: &mut Venue, now: Now) -> Result<(), Mistake> {
     if venue.halls().is_empty() {
         halls().into_iter().try_for_each(|design| venue.put_hall(None, design, now).map(drop))?;
-        venue.put_setup(setup(), now)?;
+        // Doors open early, since the guests come to the gate straight from the till.
+        venue.put_setup(Setup { doors_minutes: 180, ..setup() }, now)?;
     }
     for (day, (at, (show, _, _, hall))) in
         (0..14).flat_map(|day| SHOWS.into_iter().enumerate().map(move |show| (day, show)))

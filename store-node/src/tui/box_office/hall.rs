@@ -1,5 +1,6 @@
 //! A hall in rows of characters, a cursor in it, and the seats that are chosen.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crossterm::event::KeyCode;
@@ -58,6 +59,14 @@ fn lines(plan: &Plan) -> Vec<Line> {
         }
         lines.last_mut().into_iter().for_each(|line| line.extend((from..).zip(run.iter().copied())));
     }
+    // A court or a stage in the middle takes no more room than a wide aisle.
+    let used: BTreeSet<usize> = lines.iter().flatten().map(|(column, _)| *column).collect();
+    let (mut before, mut moved_to) = ((0, 0), BTreeMap::new());
+    for column in used {
+        before = (column, before.1 + (column - before.0).min(3));
+        moved_to.insert(column, before.1);
+    }
+    lines.iter_mut().flatten().for_each(|(column, _)| *column = moved_to[column]);
     lines.iter_mut().for_each(|line| line.sort_unstable());
     lines
 }

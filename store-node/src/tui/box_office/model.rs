@@ -198,10 +198,16 @@ impl BoxOffice {
             };
             SeatShown { column: *column, sign, zone }
         };
-        let label =
-            |line: &[(usize, SeatNo)]| line.get(line.len() / 2).map(|(_, it)| plan.seats[*it as usize].row.clone());
-        let lines =
-            hall.lines.iter().map(|line| (label(line).unwrap_or_default(), line.iter().map(seat).collect())).collect();
+        // Blocks side by side may have different rows: the label is that of the seat nearest to the cursor.
+        let cursor = (hall.cursor.0, hall.under_cursor().map_or(0, |(column, _)| column));
+        let line = |line: &Vec<(usize, SeatNo)>| {
+            let nearest = line.iter().min_by_key(|(column, _)| column.abs_diff(cursor.1));
+            (
+                nearest.map(|(_, it)| plan.seats[*it as usize].row.clone()).unwrap_or_default(),
+                line.iter().map(seat).collect(),
+            )
+        };
+        let lines = hall.lines.iter().map(line).collect();
 
         let price = |seat: SeatNo, tariff: Option<&String>| {
             hall.tariffs(view, hall.zone_of(seat))
@@ -210,8 +216,8 @@ impl BoxOffice {
         };
         let here = hall.under_cursor().map(|(_, seat)| {
             let tariff = hall.chosen.iter().find(|(it, _)| *it == seat).map(|(_, tariff)| tariff);
-            let price =
-                price(seat, tariff).map(|it| format!("  {} {}", it.tariff, self.money(it.price))).unwrap_or_default();
+            let price = price(seat, tariff).filter(|_| hall.season.is_none());
+            let price = price.map(|it| format!("  {} {}", it.tariff, self.money(it.price))).unwrap_or_default();
             format!("{}  {}{price}", plan.name_of(seat), plan.zones[usize::from(hall.zone_of(seat))].name)
         });
         let zone =
@@ -247,7 +253,6 @@ impl BoxOffice {
             )
         });
         let title = heading(title.unwrap_or_default(), format!("{} {}", words.say("free"), view.free(hall.session)));
-        let cursor = (hall.cursor.0, hall.under_cursor().map_or(0, |(column, _)| column));
         Cover::Hall { pane: Pane { title, rows: Vec::new(), foot }, lines, cursor }
     }
 

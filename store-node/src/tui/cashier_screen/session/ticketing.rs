@@ -23,7 +23,7 @@ use super::serving::{is_barcode, typed};
 use crate::tui::box_office::{BoxOffice, Done, Effect, Job};
 use crate::tui::cashier_screen::ScreenOptions;
 use crate::tui::model::ViewModel;
-use crate::tui::screen::{self, Action, Failure, Input, Page, Stage};
+use crate::tui::screen::{self, Action, Back, Failure, Input, Page, Stage};
 
 type Finished = (Job, Result<Done, Refusal>);
 
@@ -61,6 +61,12 @@ async fn work(office: Office, print: ActorRef<TellEnds>, by: String, job: Job) -
         Job::Scan { code, is_exit, is_waved: false } => Ok(Done::Judged(office.scan(&code, is_exit).await)),
         Job::Scan { code, is_exit, is_waved: true } => Ok(Done::Judged(office.wave_through(&code, is_exit).await)),
     }
+}
+
+/// Chooses a ticket's line for a return. False if the sale has none that is left.
+fn pick(back: &mut Back, ticket: TicketId) -> bool {
+    let sold = back.found.receipt.lines.iter().filter(|line| line.ticket == Some(ticket::key(ticket)));
+    back.pick(&sold.map(|line| ReturnLine { line: line.line, quantity: Quantity::ONE }).collect::<Vec<_>>())
 }
 
 impl Ticketing {
@@ -115,7 +121,6 @@ impl Session {
         }
         let is_telling = self.screen.help.is_some() || self.screen.refusal().is_some();
         let is_sale = self.screen.stage(till) == Stage::Sale && till.kind == domain::receipt::ReceiptKind::Sale;
-        // An exchange needs the new seats first.
         match (till.lines.is_empty() != ticketing.is_switched, is_sale && !is_telling && !till.training) {
             (_, false) => Front::Till,
             (true, true) => Front::BoxOffice,
@@ -125,6 +130,11 @@ impl Session {
 
     /// Returns the input if it is for the cashier's screen.
     pub(super) fn sell_tickets(&mut self, till: &TillView, input: Input) -> io::Result<Option<Input>> {
+        if let (Some(ticketing), Input::Scan(data), Page::Back(back)) = (&self.ticketing, &input, &mut self.screen.page)
+            && code::read(data, &ticketing.view().programme.keys).is_ok_and(|grant| pick(back, grant.id))
+        {
+            return Ok(None);
+        }
         let front = self.front(till);
         let Some(ticketing) = self.ticketing.as_mut().filter(|_| front != Front::Till) else { return Ok(Some(input)) };
         let (view, now, screen) = (ticketing.view(), ticketing.office.clock.now(), &mut ticketing.screen);
@@ -175,9 +185,10 @@ impl Session {
                 TillCommand::FindSale { text: found.sold.issue.receipt.to_string() }
             }
             Effect::Run(job @ (Job::Reprint(_) | Job::Excuse(..))) => {
-                let right = if matches!(job, Job::Reprint(_)) { Right::Reprint } else { Right::Approve };
+                let asked =
+                    if matches!(job, Job::Reprint(_)) { Asked::Right(Right::Reprint) } else { Asked::FullRefund };
                 ticketing.unapproved = Some(job);
-                TillCommand::Permit(Asked::Right(right))
+                TillCommand::Permit(asked)
             }
             Effect::Run(job) => {
                 ticketing.run(till, job);
@@ -228,8 +239,7 @@ impl Session {
         ticketing.is_switched &= !is_ended || ticketing.view().gate(till.till).is_some();
         let action = self.screen.answered(till, command, answer);
         if let (Some(id), Page::Back(back)) = (ticketing.refunding.take(), &mut self.screen.page) {
-            let sold = back.found.receipt.lines.iter().filter(|line| line.ticket == Some(ticket::key(id)));
-            back.pick(&sold.map(|line| ReturnLine { line: line.line, quantity: Quantity::ONE }).collect::<Vec<_>>());
+            pick(back, id);
         }
         action
     }

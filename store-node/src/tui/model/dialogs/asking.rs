@@ -51,6 +51,9 @@ fn approval(right: &str, shown: Option<&ApprovalShown>, texts: &Texts) -> Vec<Di
     if shown.is_some_and(|shown| shown.asked == Asked::ShiftInGrace) {
         return ["asks-licence", "asks-licence-confirm"].map(|key| DialogRow::Text(texts.say(key))).into();
     }
+    if shown.is_some_and(|shown| shown.asked == Asked::FullRefund) {
+        return vec![DialogRow::Text(texts.say("asks-full-refund"))];
+    }
     let size = |asked| match asked {
         Asked::Discount { hundredths } => Some(format!("{} %", texts.percent(hundredths.into()))),
         Asked::Voids { sum } | Asked::ReturnsWithoutReceipt { sum } => Some(texts.money(sum)),
