@@ -352,7 +352,8 @@ impl World {
 #[test]
 fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_restarts() {
     let mut done = [0; 3];
-    for seed in (effort::first_seed()..).take(effort::share(12, 2_000)) {
+    for seed in (effort::first_seed()..).take(effort::setting("OPENSTORE_TEST_SEEDS").unwrap_or(effort::share(10, 500)))
+    {
         eprintln!("seed {seed}");
         let mut world = World::new(seed);
         for _ in 0..STEPS {

@@ -2,8 +2,9 @@
 
 use domain::ids::TillId;
 use domain::quantity::Quantity;
-use domain::tender::TenderKind::Cash;
-use messages::v1::till::{ReturnLine, TillCommand};
+use domain::tender::TenderKind::{Card, Cash};
+use domain::vat::VatRate;
+use messages::v1::till::{DiscountBy, ReturnLine, TillCommand};
 use tickets::admission::Verdict;
 use tickets::reports::Report;
 use tickets::seats::SeatState::Sold;
@@ -149,6 +150,35 @@ fn service_s31_a_season_takes_its_seat_in_all_sessions_and_a_cancelled_one_refun
         house.add(1, order("Mixed", &[&a[1..4], &b[1..]], 5)).await.expect("three of A and two of B");
         house.key(1, TillCommand::VoidLine { line: 1, quantity: None }).await.expect("voided");
         assert_eq!(house.pay(1, Cash, money("9000")).await, Err("tickets_too_few".into()));
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_part_goes_back_to_the_card_with_its_share_of_vat_and_the_popcorn_is_still_refunded_in_full() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        let mut taxed = setup(0);
+        taxed.shows.iter_mut().for_each(|show| show.vat = VatRate::percent(22));
+        house.set_up(taxed).await;
+        let session = house.plan(THEATRE, "", [4 * DAY]).await[0];
+        house.add(1, seats(session, [0])).await.expect("free");
+        let discount =
+            TillCommand::Discount { line: Some(1), by: DiscountBy::Amount(money("99.99")), reason: "Friend".into() };
+        house.key(1, discount).await.expect("a discount");
+        house.key(1, TillCommand::Scan { data: "11".into(), quantity: None }).await.expect("popcorn");
+        let sale = house.pay(1, Card, money("2750.01")).await.expect("paid");
+        house.agree().await;
+        for (line, amount, vat) in [(1, "720.00", "129.84"), (2, "350.00", "63.11")] {
+            let lines = vec![ReturnLine { line, quantity: Quantity::ONE }];
+            let back = house.key(1, TillCommand::Return { of: Some(sale.uid), lines, tender: Card }).await;
+            let back = back.expect("refunded").receipt.expect("closed");
+            let paid = Vec::from_iter(back.tenders.iter().map(|it| (it.tender, it.amount)));
+            assert_eq!(
+                (paid, back.vat[0].amount, back.fiscal.is_some()),
+                (vec![(Card, money(amount))], money(vat), true)
+            );
+        }
         house.close().await;
     });
 }

@@ -126,6 +126,11 @@ impl Plan {
         &self.zones[usize::from(seat.zone)]
     }
 
+    /// With their indexes. The zones of earlier versions stay in the list, and have no places.
+    pub fn zones_in_use(&self) -> impl Iterator<Item = (u8, &Zone)> {
+        (0..).zip(&self.zones).filter(|(at, _)| self.seats.iter().any(|seat| !seat.is_removed && seat.zone == *at))
+    }
+
     pub fn capacity(&self) -> usize {
         self.seats.iter().filter(|seat| !seat.is_removed).count()
     }

@@ -95,7 +95,8 @@ async fn draw_session(
         chosen: text(sent, SEATS),
     };
     let tariffs = setup.prices.iter().filter(|it| it.scale == session.scale && it.least.is_none()).map(|it| &it.tariff);
-    let zones = plan.zones.iter().filter(|zone| !setup.tariffs(&session.scale, &zone.name).is_empty());
+    let zones =
+        plan.zones_in_use().map(|(_, zone)| zone).filter(|zone| !setup.tariffs(&session.scale, &zone.name).is_empty());
     let zones =
         std::iter::once(choice("", words.say("book-any-zone"))).chain(zones.map(|it| choice(&it.name, &it.name)));
     let fields = [

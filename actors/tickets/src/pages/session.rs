@@ -46,7 +46,7 @@ async fn draw(page: &Manager, id: SessionId, seat: Option<SeatNo>, told: Told) -
     let tills = tills.keys().map(|till| named("till", till.to_string()));
     let agents = page.agents.keys().map(|agent| named("agent", agent.clone()));
     let zones = std::iter::once(choice("", words.say("session-chosen")))
-        .chain(plan.zones.iter().map(|it| choice(&it.name, &it.name)));
+        .chain(plan.zones_in_use().map(|(_, it)| choice(&it.name, &it.name)));
     let fields = vec![
         Field::new("zone", words.say("session-which"), Kind::Choice(zones.collect())),
         Field::new("count", words.say("session-count"), Kind::Whole).optional(),

@@ -170,8 +170,8 @@ impl Hall {
                 self.chosen.iter_mut().for_each(|(_, it)| it.clone_from(&tariff));
             }
             (KeyCode::F(5), ..) => {
-                let after = self.zone.map_or(0, |zone| zone + 1);
-                self.zone = (after..self.plan.zones.len() as u8).find(|zone| !self.tariffs(view, *zone).is_empty());
+                let mut zones = self.plan.zones_in_use().map(|(zone, _)| zone);
+                self.zone = zones.find(|zone| Some(*zone) > self.zone && !self.tariffs(view, *zone).is_empty());
             }
             (KeyCode::Left, ..) => self.cursor.1 = place.saturating_sub(1),
             (KeyCode::Right, ..) => self.cursor.1 = last.min(place + 1),
