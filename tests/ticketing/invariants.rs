@@ -391,3 +391,20 @@ fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_re
     }
     assert!(done.iter().all(|count| *count >= 24), "too few sales, refunds or entries to prove anything: {done:?}");
 }
+
+#[test]
+fn an_allotment_that_was_under_way_during_a_sale_does_not_bring_the_seat_back() {
+    let mut world = World { fault_percent: 0, ..World::new(1) };
+    let (now, receipt) = (world.now, ReceiptId(Uuid::nil()));
+    world.server.state.mark(SESSION, &[0].into(), &Mark::Allotted(TillId(1)), "admin", now).expect("free");
+    world.settle();
+    world.server.state.mark(SESSION, &[1].into(), &Mark::Allotted(TillId(1)), "admin", now).expect("free");
+    world.sync(1);
+    assert!(world.news[&1].1.allotment.is_some());
+    let added = world.counter(1).price(receipt, &seats(SESSION, [0]), now).expect("a price");
+    let paid = [(added[0].grant.id, added[0].price)].into();
+    assert!(world.want(1, receipt, Wanted { added, is_paying: true, ..Wanted::default() }));
+    world.counter(1).end(TillId(1), receipt, Ending::Sale(paid), now);
+    world.sync(1);
+    assert_eq!(world.counter(1).view().allotted[&SESSION], [1].into());
+}
