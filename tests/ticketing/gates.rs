@@ -42,14 +42,7 @@ fn service_s32_a_pass_of_eight_visits_at_twenty_gates_admits_eight() {
     in_system(async {
         let house = House::open(1, 20).await;
         let code = house.sell(1, Order::Pass("Studio club".into())).await.1.remove(0);
-        let scan = async |gate| loop {
-            // On a machine that is busy enough to be slow the usher scans again.
-            match house.office(gate).scan(&code, false).await {
-                verdict if verdict.light() == Light::Amber => continue,
-                verdict => break verdict,
-            }
-        };
-        let verdicts = join_all((FIRST_GATE..FIRST_GATE + 20).map(scan)).await;
+        let verdicts = join_all((FIRST_GATE..FIRST_GATE + 20).map(|gate| house.scan(gate, &code, false))).await;
         let mut left: Vec<_> =
             verdicts.iter().filter_map(|it| if let Admitted(left) = it { *left } else { None }).collect();
         left.sort_unstable();
@@ -71,9 +64,9 @@ fn service_s33_two_gates_scan_one_ticket_at_once_and_one_says_where_it_passed() 
             // The home gate is up to 190 ms later, so that either wins.
             let later = async {
                 tokio::time::sleep(std::time::Duration::from_millis(10 * at as u64)).await;
-                house.office(own).scan(code, false).await
+                house.scan(own, code, false).await
             };
-            let (at_own, at_other) = tokio::join!(later, house.office(other).scan(code, false));
+            let (at_own, at_other) = tokio::join!(later, house.scan(other, code, false));
             let (winner, loser) = if at_own == Admitted(None) { (own, at_other) } else { (other, at_own) };
             assert_eq!(loser, Verdict::Used(now, format!("G{}", winner - FIRST_GATE + 1)));
         }
@@ -147,29 +140,29 @@ fn invariant_it8_validity_comes_before_use_and_a_guest_who_left_comes_back() {
         let (sale, codes) = house.sell(1, seats(session, [0])).await;
         house.agree().await;
         let (code, start) = (&codes[0], house.chain.clock().now().naive_local());
-        let (right, wrong) = (house.office(FIRST_GATE), house.office(SECOND_GATE));
+        let (right, wrong) = (FIRST_GATE, SECOND_GATE);
         let at = |minutes| start + chrono::TimeDelta::minutes(minutes);
-        assert_eq!(wrong.scan(code, false).await, Verdict::Early(at(15)));
+        assert_eq!(house.scan(wrong, code, false).await, Verdict::Early(at(15)));
         house.pass(15).await;
-        assert_eq!(right.scan(code, true).await, Verdict::NotInside);
-        assert_eq!(right.scan(&code.to_lowercase(), false).await, Admitted(None));
-        assert_eq!(wrong.scan(code, false).await, Verdict::WrongGate("Red".into()));
-        assert_eq!(wrong.scan(code, true).await, Verdict::Left);
-        assert_eq!(right.scan(code, false).await, Admitted(None));
-        assert_eq!(right.scan(code, false).await, Verdict::Used(at(15), "G1".into()));
+        assert_eq!(house.scan(right, code, true).await, Verdict::NotInside);
+        assert_eq!(house.scan(right, &code.to_lowercase(), false).await, Admitted(None));
+        assert_eq!(house.scan(wrong, code, false).await, Verdict::WrongGate("Red".into()));
+        assert_eq!(house.scan(wrong, code, true).await, Verdict::Left);
+        assert_eq!(house.scan(right, code, false).await, Admitted(None));
+        assert_eq!(house.scan(right, code, false).await, Verdict::Used(at(15), "G1".into()));
         house.pass(150).await;
-        assert_eq!(wrong.scan(code, false).await, Verdict::Late(at(165)));
+        assert_eq!(house.scan(wrong, code, false).await, Verdict::Late(at(165)));
         let id = sale.lines[0].ticket.as_deref().and_then(tickets::ticket::read_key).expect("a ticket");
         house.venue(move |venue, _| venue.block_ticket(id, true)).await.expect("blocked");
-        assert_eq!(wrong.scan(code, false).await, Verdict::Blocked);
+        assert_eq!(house.scan(wrong, code, false).await, Verdict::Blocked);
         house.venue(move |venue, now| venue.cancel_session(session, "admin", now)).await.expect("cancelled");
-        assert_eq!(wrong.scan(code, false).await, Verdict::Cancelled);
+        assert_eq!(house.scan(wrong, code, false).await, Verdict::Cancelled);
         for place in [3, 20, 40, 100, 160] {
             let mut changed = code.clone();
             changed.replace_range(place..=place, if &code[place..=place] == "A" { "B" } else { "A" });
-            assert_eq!(right.scan(&changed, false).await, Verdict::Forged, "{place}");
+            assert_eq!(house.scan(right, &changed, false).await, Verdict::Forged, "{place}");
         }
-        assert_eq!(right.scan("4600000000015", false).await, Verdict::NoTicket);
+        assert_eq!(house.scan(right, "4600000000015", false).await, Verdict::NoTicket);
         house.close().await;
     });
 }

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use store_node::chain::{Chain, ChainOptions};
 use store_node::demo::cinema as demo;
 use tickets::Now;
+use tickets::admission::{Light, Verdict};
 use tickets::counter::View;
 use tickets::office::Office;
 use tickets::plan::drawn::{self, Row};
@@ -277,6 +278,12 @@ impl House {
         let lines = vec![ReturnLine { line, quantity: domain::quantity::Quantity::ONE }];
         let reply = self.key(till, TillCommand::Return { of: Some(sale.uid), lines, tender: TenderKind::Cash }).await;
         reply.map(|reply| reply.receipt.expect("it is paid back").total).map_err(|error| error.code().to_owned())
+    }
+
+    /// On a machine that is too busy for the home gate to answer in time, the usher scans again.
+    pub(crate) async fn scan(&self, gate: u32, code: &str, is_exit: bool) -> Verdict {
+        let scan = async || Some(self.office(gate).scan(code, is_exit).await).filter(|it| it.light() != Light::Amber);
+        until("green or red", scan).await
     }
 
     /// Of all days.

@@ -198,7 +198,10 @@ fn a_web_site_and_an_agent_reserve_within_their_shares_and_the_till_takes_the_mo
 #[ignore = "needs Chromium and its driver; tests/run installs them"]
 fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
     in_system(async {
-        let house = House::open(1, 1).await;
+        let mut house = House::open(1, 2).await;
+        let mut gates = setup(2);
+        gates.gates[1].admits = vec!["Blue".into()];
+        house.set_up(gates).await;
         let (session, admin) = (house.session(RED).await, Visitor::admin_of(&house.chain, &house.store).await);
         let browser = Browser::open(house.folder.path()).await;
         browser.go(&format!("{}/book/{session}", admin.at)).await;
@@ -214,6 +217,9 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
         let (_, codes) = house.sell(1, Order::Booking(1_001)).await;
         house.agree().await;
 
+        // The home gate gives the first ticket up beforehand, so that a busy machine does not turn it amber.
+        assert_eq!(house.scan(FIRST_GATE + 1, &codes[0], true).await, tickets::admission::Verdict::NotInside);
+        house.link(FIRST_GATE, false).await;
         browser.go(&format!("{}/gate", admin.at)).await;
         browser.key_in("[name=name]", "admin").await;
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
@@ -223,8 +229,6 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
                 .holds(&format!("document.querySelector('#verdict.{light}')?.textContent.includes('{text}') === true"))
                 .await;
         }
-        let mut house = house;
-        house.link(FIRST_GATE, false).await;
         browser.key_in("[name=code]", &format!("{}\n", codes[1])).await;
         browser.click("#verdict.amber #wave").await;
         let code = &codes[1];

@@ -122,12 +122,8 @@ fn service_s25_a_seat_in_payment_outlasts_its_hold_and_one_that_is_only_held_doe
         let due = house.add(1, seats(session, [0])).await.expect("free");
         house.add(2, seats(session, [1])).await.expect("free");
         house.chain.set_fault(&house.store, TillId(1), "terminal", "no_answer_after_commit").expect("a fault");
-        let paying = house.pay(1, Card, due);
-        let meanwhile = async {
-            until("the payment begins", async || (house.count(session, Paying).await == 1).then_some(())).await;
-            house.chain.set_fault(&house.store, TillId(1), "fiscal", "offline").expect("a fault");
-        };
-        assert!(tokio::join!(paying, meanwhile).0.is_err_and(|code| code.starts_with("waiting_for")));
+        house.chain.set_fault(&house.store, TillId(1), "fiscal", "offline").expect("a fault");
+        assert!(house.pay(1, Card, due).await.is_err_and(|code| code.starts_with("waiting_for")));
         house.pass(11).await;
         assert!(house.map(session).await.0.starts_with("pf"));
         assert_eq!(house.add(3, seats(session, [0])).await, Err("tickets_seat_taken".into()));

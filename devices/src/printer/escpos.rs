@@ -206,7 +206,7 @@ impl EscPos {
         }
         let port = (self.connector)().await.map_err(|error| PrinterError::Offline { reason: error.to_string() })?;
         self.port = Some(port);
-        tracing::info!("the port of the printer is open");
+        tracing::debug!("the port of the printer is open");
         Ok(())
     }
 }
