@@ -223,7 +223,7 @@ async fn by_hand(answers: &[(&[u8], &[u8])]) -> (Result<(), PrinterError>, Duple
     let mut driver = EscPos::with_settings(connector, quick());
     let document = [text("A")];
     let printer = async {
-        for (question, answer) in answers {
+        for (question, answer) in [(&[0; 3][..], &[][..])].iter().chain(answers) {
             let mut asked = [0; 3];
             device.read_exact(&mut asked).await.expect("the host asks");
             assert_eq!(asked, *question);

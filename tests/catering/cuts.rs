@@ -56,8 +56,8 @@ impl Emulated for Cable {
                 Ok(count @ 1..) = printer.read(&mut up) => drop(host.write_all(&up[..count]).await),
                 read = host.read(&mut down) => {
                     let Ok(count @ 1..) = read else { return };
-                    // Questions about the printer's state begin with DLE.
-                    let left = if down[0] == 0x10 { WHOLE } else { self.bytes_left.swap(WHOLE, Ordering::Relaxed) };
+                    // Questions about the printer's state begin with DLE, or with zeros.
+                    let left = if [0x10, 0].contains(&down[0]) { WHOLE } else { self.bytes_left.swap(WHOLE, Ordering::Relaxed) };
                     printer.write_all(&down[..count.min(left)]).await.expect("the printer reads");
                     if left != WHOLE {
                         break;
@@ -151,4 +151,9 @@ fn invariant_r3_no_kind_of_cut_loses_a_ticket_or_doubles_it_unmarked() {
     in_system(join_all(
         kinds.into_iter().map(|(cut, protocol)| cut_at(effort::some_of(&offsets, PRINTERS_MAX), cut, protocol)),
     ));
+}
+
+#[test]
+fn a_cut_in_the_request_for_proof_does_not_swallow_the_next_ticket() {
+    in_system(cut_at((BYTES - 23..=BYTES).collect(), Cut::Closed, "escpos-epson"));
 }

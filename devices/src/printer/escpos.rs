@@ -23,6 +23,9 @@ mod encoder;
 
 const READ_BYTES: usize = 64;
 
+/// Ignored by a printer, unless a cut line has left it in the middle of a command, before its length. It would
+/// otherwise read our first question as that length, and skip as many bytes of the next document.
+const NO_LENGTH: &[u8] = &[0; 3];
 /// Turns automatic status reports off, because they look like the confirmation of a document.
 const REPORT_NOTHING: &[u8] = b"\x1D\x61\x00";
 const ASK_PRINTER: &[u8] = b"\x10\x04\x01";
@@ -69,6 +72,8 @@ pub struct EscPos {
     port: Option<Box<dyn BytePort>>,
     /// The number of the last job for which confirmation was requested.
     proof_number: u16,
+    /// The length of the last document, if it was not confirmed: a picture or a code in it may still wait for its data.
+    unconfirmed_bytes: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,7 +89,7 @@ impl EscPos {
     }
 
     pub fn with_settings(connector: Connector, settings: EscPosSettings) -> EscPos {
-        EscPos { connector, settings, port: None, proof_number: 0 }
+        EscPos { connector, settings, port: None, proof_number: 0, unconfirmed_bytes: 0 }
     }
 
     async fn print_document(&mut self, document: &[PrintLine]) -> Result<(), PrinterError> {
@@ -95,8 +100,9 @@ impl EscPos {
         if let Some(problem) = state.problem() {
             return Err(PrinterError::Problem(problem));
         }
-        let mut bytes = [REPORT_NOTHING, &encode(document, self.settings.page)].concat();
-        let length = bytes.len();
+        let (padding, encoded) = (vec![0; self.unconfirmed_bytes], encode(document, self.settings.page));
+        let mut bytes = [&padding, REPORT_NOTHING, &encoded].concat();
+        self.unconfirmed_bytes = self.unconfirmed_bytes.max(encoded.len());
         let patience = self.settings.timing.printing;
         let printed = if self.settings.proves {
             self.proof_number = self.proof_number.wrapping_add(1);
@@ -108,8 +114,8 @@ impl EscPos {
             bytes.extend_from_slice(ASK_PRINTED);
             self.ask(&bytes, |heard| heard.has_taken().then_some(()), patience).await
         };
-        printed.map_err(|trouble| {
-            tracing::warn!(?trouble, bytes = length, "the printer did not confirm a document");
+        printed.map(|()| self.unconfirmed_bytes = 0).map_err(|trouble| {
+            tracing::warn!(?trouble, bytes = encoded.len(), "the printer did not confirm a document");
             self.port = None;
             PrinterError::NoAnswer
         })
@@ -145,12 +151,12 @@ impl EscPos {
     }
 
     async fn asked_state(&mut self) -> Result<StateBytes, PrinterError> {
-        self.open().await?;
-        let mut paper = self.ask_state(ASK_PAPER).await;
+        let first = if self.open().await? { NO_LENGTH } else { &[] };
+        let mut paper = self.ask_state(&[first, ASK_PAPER].concat()).await;
         if paper == Err(Trouble::Lost) {
             self.port = None;
             self.open().await?;
-            paper = self.ask_state(ASK_PAPER).await;
+            paper = self.ask_state(&[NO_LENGTH, ASK_PAPER].concat()).await;
         }
         let mut state = StateBytes { paper: paper.map_err(silent)?, ..StateBytes::default() };
         if state.paper() == Paper::Out {
@@ -199,15 +205,15 @@ impl EscPos {
         }
     }
 
-    /// Open the port if it is closed, and discard what has come since the last answer.
-    async fn open(&mut self) -> Result<(), PrinterError> {
+    /// Open the port if it is closed, and discard what has come since the last answer. Returns whether it was closed.
+    async fn open(&mut self) -> Result<bool, PrinterError> {
         if port::forget_heard(&mut self.port) {
-            return Ok(());
+            return Ok(false);
         }
         let port = (self.connector)().await.map_err(|error| PrinterError::Offline { reason: error.to_string() })?;
         self.port = Some(port);
         tracing::debug!("the port of the printer is open");
-        Ok(())
+        Ok(true)
     }
 }
 

@@ -209,7 +209,7 @@ fn escpos() {
     let escpos = Exchange {
         name: "escpos, a document",
         run: |connector| print("escpos", connector),
-        script: "> 10 04 04 |< 12 |> 10 04 01 |< 12 |>! 1D 61 00 1B 40 1C 2E 1B 74 11 41 0A 1D 72 31 |< 00",
+        script: "> 00 00 00 10 04 04 |< 12 |> 10 04 01 |< 12 |>! 1D 61 00 1B 40 1C 2E 1B 74 11 41 0A 1D 72 31 |< 00",
         says: "printed",
         in_doubt: None,
         silent: &[SILENT, SILENT, "the printer did not confirm that it printed"],
@@ -219,7 +219,7 @@ fn escpos() {
     escpos.check();
     Exchange {
         name: "escpos, no paper",
-        script: "> 10 04 04 |< 72",
+        script: "> 00 00 00 10 04 04 |< 72",
         says: "the printer has no paper",
         silent: &[SILENT],
         ..escpos
@@ -227,7 +227,7 @@ fn escpos() {
     .check();
     Exchange {
         name: "escpos, an open cover",
-        script: "> 10 04 04 |< 12 |> 10 04 01 |< 1A |> 10 04 02 |< 16",
+        script: "> 00 00 00 10 04 04 |< 12 |> 10 04 01 |< 1A |> 10 04 02 |< 16",
         says: "the printer does not print: its cover is open, close it",
         silent: &[SILENT, SILENT, SILENT],
         ..escpos
@@ -235,7 +235,7 @@ fn escpos() {
     .check();
     Exchange {
         name: "escpos, a stuck cutter",
-        script: "> 10 04 04 |< 12 |> 10 04 01 |< 1A |> 10 04 02 |< 52 |> 10 04 03 |< 1A",
+        script: "> 00 00 00 10 04 04 |< 12 |> 10 04 01 |< 1A |> 10 04 02 |< 52 |> 10 04 03 |< 1A",
         says: "the printer does not print: its cutter is stuck, take the paper out and switch it off and on",
         silent: &[SILENT; 4],
         ..escpos
@@ -244,7 +244,7 @@ fn escpos() {
     Exchange {
         name: "escpos, a proof",
         run: |connector| print("escpos-epson", connector),
-        script: "> 10 04 04 |< 12 |> 10 04 01 |< 12
+        script: "> 00 00 00 10 04 04 |< 12 |> 10 04 01 |< 12
                  >! 1D 61 00 1B 40 1C 2E 1B 74 11 41 0A 1D 28 48 06 00 30 30 41 41 41 42 |< 37 22 41 41 41 42 00",
         ..escpos
     }
@@ -252,7 +252,7 @@ fn escpos() {
     Exchange {
         name: "escpos, the drawer",
         run: open_drawer,
-        script: "> 10 04 04 |< 12 |> 10 04 01 |< 12 |>! 1B 70 00 19 FA |> 10 04 01 |< 16",
+        script: "> 00 00 00 10 04 04 |< 12 |> 10 04 01 |< 12 |>! 1B 70 00 19 FA |> 10 04 01 |< 16",
         says: "opened",
         silent: &[SILENT; 3],
         ..escpos
@@ -261,7 +261,7 @@ fn escpos() {
     Exchange {
         name: "escpos, the drawer without paper",
         run: open_drawer,
-        script: "> 10 04 04 |< 7E |>! 10 14 01 00 01 |> 10 04 01 |< 1E",
+        script: "> 00 00 00 10 04 04 |< 7E |>! 10 14 01 00 01 |> 10 04 01 |< 1E",
         says: "opened",
         silent: &[SILENT; 2],
         ..escpos
