@@ -29,7 +29,7 @@ const ALL: [(Left, u64); 8] = [
     (Left::Rule(Mutant::NoWitness), 1),
     (Left::Spoilt(Spoilt::ReclaimsSilent), 1),
     (Left::Rule(Mutant::GrantsEarly), 1),
-    (Left::Rule(Mutant::NoQuarantine), 29),
+    (Left::Rule(Mutant::NoQuarantine), 20),
 ];
 
 /// With the actors of production: each with the seed to begin with, which of the first seeds noticed it soonest.
@@ -59,6 +59,11 @@ fn are_noticed(kinds: &[(Left, u64)], plan: &Plan, run: fn(&Plan, u64) -> Ended,
     for (left, first_seed) in kinds {
         let mut plan = plan.clone();
         match *left {
+            // Only a restored store puts rights in quarantine, and only a nearly empty card shows that they were not.
+            Left::Rule(Mutant::NoQuarantine) => {
+                (plan.mutant, plan.faults.shop_restored_per_mille) = (Some(Mutant::NoQuarantine), 500);
+                (plan.cards, plan.spend_max) = (20, 8_000);
+            }
             Left::Rule(mutant) => plan.mutant = Some(mutant),
             Left::Spoilt(spoilt) => plan.spoilt = Some(spoilt),
             Left::Durability => plan.answers_early = true,
