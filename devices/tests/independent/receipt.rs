@@ -65,6 +65,12 @@ impl Peer {
     }
 }
 
+/// The driver begins each connection with three zeros, which end a command that a cut line left open. A printer that is
+/// in no command skips them, and this one says so.
+fn on_connection() -> [Value; 3] {
+    std::array::from_fn(|_| json!(["printer.command.unknown", { "bytes": "00" }]))
+}
+
 fn text(text: &str) -> PrintLine {
     PrintLine::Text { text: text.into(), align: Align::Left, bold: false, double: false }
 }
@@ -107,7 +113,8 @@ async fn a_receipt_is_printed_as_it_was_meant() {
     assert_eq!(came_out["receipts"], json!(vec![cut; protocols.len()]));
     // The only thing it cannot do is draw the letters of page 1251, which it still reads.
     let page_1251 = json!(["printer.codepage.unsupported", { "number": 46, "code_page": "WPC1251" }]);
-    assert_eq!(came_out["events"], json!([page_1251]));
+    let connected = on_connection();
+    assert_eq!(came_out["events"], json!([&connected[..], &connected, &[page_1251], &connected, &connected].concat()));
     let codes = format!("CODE-128:Till-7/{{00042}}\nEAN-13:2200123005359\nEAN-13:4601234567893\nQR-Code:{FISCAL_QR}");
     for number in 0..protocols.len() {
         let scanned = scan(&folder.path().join(format!("{number}.png")));
@@ -151,7 +158,8 @@ async fn its_states_and_its_drawer_are_understood() {
     let receipt = |line| json!({ "lines": [line], "ended": "cut" });
     let expected = ["paper-near-end", "again", "again", "again", "again"].map(receipt);
     assert_eq!(came_out["receipts"], json!(expected));
-    assert_eq!(came_out["events"][0], json!(["drawer.opened", { "pin": 5, "on_time_ms": 50 }]));
+    let opened = json!(["drawer.opened", { "pin": 5, "on_time_ms": 50 }]);
+    assert_eq!(came_out["events"].as_array().expect("events")[..4], [&on_connection()[..], &[opened]].concat());
 }
 
 /// The first drawer, and a printer that stands still.
@@ -164,7 +172,8 @@ async fn a_drawer_opens_while_nothing_can_be_printed() {
         peer.set(fault, "on").await;
         assert_eq!(peer.driver("escpos").open_drawer(DrawerPin::Two).await, Ok(()), "{fault}");
         let (came_out, _) = peer.end().await;
-        assert_eq!(came_out["events"], json!([["drawer.opened", { "pin": 2, "on_time_ms": on_time_ms }]]), "{fault}");
+        let opened = json!(["drawer.opened", { "pin": 2, "on_time_ms": on_time_ms }]);
+        assert_eq!(came_out["events"], json!([&on_connection()[..], &[opened]].concat()), "{fault}");
     }
 }
 
