@@ -12,6 +12,7 @@ mod outages;
 mod own_goods;
 mod poslog;
 mod processes;
+mod promoting;
 mod random_shifts;
 mod sandbox;
 mod saved_files;

@@ -116,7 +116,7 @@ pub(crate) fn check_and(script: &str, look: impl AsyncFnOnce(&mut Chain)) {
     });
 }
 
-fn unexpected(results: &[Value]) -> Vec<String> {
+pub(crate) fn unexpected(results: &[Value]) -> Vec<String> {
     let is_bad = |result: &&Value| {
         result["met"] == Value::Bool(false) || (result["ok"] == Value::Bool(false) && result["met"].is_null())
     };

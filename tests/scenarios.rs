@@ -9,6 +9,8 @@ mod first;
 mod marks;
 mod payment;
 mod postgres;
+mod prices;
+mod promotions;
 mod returns;
 mod sale;
 pub(crate) mod scales;

@@ -2,7 +2,7 @@
 
 mod evening;
 mod gates;
-mod house;
+pub(crate) mod house;
 mod invariants;
 mod pages;
 mod plans;

@@ -34,6 +34,8 @@ pub fn all() -> Vec<Feature<Ground>> {
     vec![
         Feature::after_links(trade).commands::<TradeCommand>(),
         Feature::new(catalogue).commands::<CatalogueCommand>(),
+        Feature::new(|host, ground: &Ground| promotions::grow(host, ground.published.clone()))
+            .commands::<promotions::commands::Command>(),
         Feature::new(accounts).commands::<AccountsCommand>().section::<AccountsPort>("accounts_port"),
         Feature::new(partners).commands::<ExchangeCommand<AtOffice>>().section::<Partners>("exchange"),
         Feature::new(licensing).commands::<licence::commands::Command>(),

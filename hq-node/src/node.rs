@@ -176,6 +176,11 @@ impl HqNode {
         self.site().ground::<Catalogue>().expect("a head office has a catalogue").change.clone()
     }
 
+    /// Its promotions and price documents.
+    pub fn promotions(&self) -> promotions::book::Book {
+        self.site().ground::<promotions::book::Book>().expect("a head office has promotions").clone()
+    }
+
     /// Let a store link with `token`.
     pub async fn admit_store(&self, store: &domain::ids::StoreId, token: &str) -> anyhow::Result<()> {
         let peer = Peer { name: store.as_str().to_owned(), role: PeerRole::Store };

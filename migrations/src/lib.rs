@@ -36,6 +36,8 @@ pub mod m20261225_print;
 pub mod m20261225_restaurant;
 pub mod m20261225_user_stores;
 pub mod m20261225_voids;
+pub mod m20261226_offers;
+pub mod m20261226_promotions;
 pub mod m20261226_tickets;
 pub mod months;
 #[cfg(feature = "scratch")]
@@ -69,6 +71,7 @@ impl MigratorTrait for CatalogueMigrator {
             Box::new(m20261125_catalogue::Migration),
             Box::new(m20261126_catalogue::Migration),
             Box::new(m20261128_datasets::Migration),
+            Box::new(m20261226_offers::Migration),
         ]
     }
 }
@@ -95,6 +98,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(m20261225_voids::Migration),
             Box::new(m20261225_exchange::Migration),
             Box::new(m20261225_licence::Migration),
+            Box::new(m20261226_promotions::Migration),
         ]
     }
 }

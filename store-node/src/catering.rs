@@ -90,7 +90,10 @@ pub(crate) fn restaurant(host: &mut Host, ground: &Ground) -> Grown {
             })
         }
     };
-    Ok(Some(restaurant::pages::pages(restaurant::tree::grow(host, orders, line), print_server.get().is_none())))
+    Ok(Some(restaurant::pages::pages(
+        restaurant::tree::grow(host, orders, ground.items.clone(), line),
+        print_server.get().is_none(),
+    )))
 }
 
 pub(crate) fn printing(_: &mut Host, ground: &Ground) -> Grown {

@@ -195,7 +195,7 @@ impl Chain {
         let mut parts = TillParts {
             settings: TillSettings::new(store.clone(), till),
             data: self.options.data.clone(),
-            clock: self.clock_of(store),
+            clock: self.options.till_clocks.get(&till).cloned().unwrap_or_else(|| self.clock_of(store)),
             disk: Disk::default(),
             device: Arc::new(move || Box::new(Shtrih::new(emulator.connector()))),
             counter: place.desk.counter(),

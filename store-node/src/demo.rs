@@ -5,6 +5,7 @@ pub mod cafe;
 pub mod cinema;
 mod customers;
 mod goods;
+mod offers;
 mod scales;
 pub mod shopper;
 mod summary;
@@ -184,6 +185,7 @@ pub async fn run(
     }
     let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
     fill(&chain).await.map_err(|text| anyhow::anyhow!(text))?;
+    offers::publish(&chain).await?;
 
     let mut shoppers = Vec::new();
     let mut seed = 1;

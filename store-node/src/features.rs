@@ -24,6 +24,7 @@ use crate::{catering, nodes, settings, ticketing};
 pub fn all() -> Vec<Feature<Ground>> {
     vec![
         Feature::new(accounts),
+        Feature::new(|host, ground: &Ground| promotions::store::grow(host, ground.above.clone())),
         Feature::new(catering::restaurant),
         Feature::new(catering::printing).section::<print::remote::Settings>("print"),
         Feature::new(ticketing::server).section::<tickets::tree::Settings>("tickets"),
@@ -45,7 +46,7 @@ fn scales(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
     let own = ScalesGround {
         store: store.clone(),
         database: ground.scales_database.clone(),
-        source: host.datasets.clone(),
+        source: ground.items.clone(),
         bell: host.datasets_changed.clone(),
         clock: clock.clone(),
         scales: ground.parts.scales.clone(),
@@ -54,7 +55,16 @@ fn scales(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
         view: ground.shop.clone(),
     };
     let scales = scales::grow(&mut host.tree, own);
-    Ok(Some(scales::pages::pages(Shelves { store, reader, clock, shop: ground.shop.subscribe(), scales })))
+    let items = ground.items.clone();
+    let put_price_on = Arc::new(move |item: &mut _| items.put_price_on(item));
+    Ok(Some(scales::pages::pages(Shelves {
+        store,
+        reader,
+        put_price_on,
+        clock,
+        shop: ground.shop.subscribe(),
+        scales,
+    })))
 }
 
 fn business_days(host: &mut Host, ground: &Ground, links: &Links) -> Grown {

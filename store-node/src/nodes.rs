@@ -133,7 +133,9 @@ impl TillNode {
         let catalogue = Catalogue::open(&file).await.with_context(|| format!("cannot open {}", file.display()))?;
         let printer = parts.counter.printer.clone();
         parts.counter.training.get_or_insert_with(|| training::ground(&folder, printer));
-        parts.screen = parts.screen.map(|(options, quit)| (fitted(options, store, &catalogue, &parts.counter), quit));
+        parts.screen = parts
+            .screen
+            .map(|(options, quit)| (fitted(options, store, &catalogue, &parts.clock, &parts.counter), quit));
         let catering = Catering::open(parts.product, &folder).await?;
         let tickets = crate::ticketing::open(parts.product, &folder).await?;
         Ok(tree::till(parts, database, catalogue, catering, tickets).await)
@@ -141,14 +143,20 @@ impl TillNode {
 }
 
 /// The screen's options, with access to this till's catalogue, settings and terminals.
-fn fitted(options: ScreenOptions, store: &StoreId, catalogue: &Catalogue, counter: &Counter) -> ScreenOptions {
+fn fitted(
+    options: ScreenOptions,
+    store: &StoreId,
+    catalogue: &Catalogue,
+    clock: &Clock,
+    counter: &Counter,
+) -> ScreenOptions {
     fn section<S: Section>(store: &StoreId, catalogue: &Catalogue) -> Setting<S> {
         let (store, catalogue) = (store.clone(), catalogue.clone());
         Arc::new(move || S::clone(&catalogue.section(&store)))
     }
-    let goods = catalogue.clone();
+    let (goods, own, clock) = (catalogue.clone(), store.clone(), clock.clone());
     let finder: Finder = Arc::new(move |text: String| {
-        let goods = goods.clone();
+        let goods = goods.priced_at(&own, clock.now(), goods.price_version());
         async move {
             let found = goods.search(&text, FOUND_MAX).await;
             found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be searched")).unwrap_or_default()

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use anyhow::Context;
 use domain::ids::{ItemCode, ReceiptId};
 use domain::money::Money;
+use domain::promotion::LineFacts;
 use domain::quantity::Quantity;
 use domain::receipt::{LineSource, LineTraits, NewLine, ReceiptKind, off};
 use domain::rounding::to_money;
@@ -60,6 +61,7 @@ struct Seats {
 
 fn line(ticket: &Ticket) -> NewLine {
     let (key, group) = (Some(ticket::key(ticket.grant.id)), Some(CODE.to_owned()));
+    let facts = LineFacts { tags: vec![ticket.title.clone(), ticket.tariff.clone()], ..LineFacts::default() };
     NewLine {
         code: ItemCode(CODE.to_owned()),
         name: ticket.name(),
@@ -71,7 +73,7 @@ fn line(ticket: &Ticket) -> NewLine {
         vat: None,
         source: LineSource::Label,
         of_line: None,
-        traits: LineTraits { ticket: key, group, ..LineTraits::default() },
+        traits: LineTraits { ticket: key, group, facts, ..LineTraits::default() },
     }
 }
 

@@ -26,6 +26,7 @@ use migrations::database::Database;
 use processing::keeper::Door;
 use processing::line::Talk;
 use program::feature::{Feature, Host, housekeeping};
+use promotions::store::PricedItems;
 use runtime::node::Tree;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Overflow, Strategy};
@@ -173,6 +174,8 @@ pub struct Ground {
     /// Takes requests for the head office.
     pub above: ActorRef<Question>,
     pub shop: watch::Sender<Arc<ShopNow>>,
+    /// The items at the prices that are in force here.
+    pub items: Arc<PricedItems>,
 }
 
 /// A store server: the line to the head office, its features, and the lines to its tills. It passes documents up and
@@ -228,6 +231,7 @@ pub async fn server(
         accounts,
         above: uplink.reference(),
         shop: watch::Sender::default(),
+        items: PricedItems::new(&host, store.clone()),
     };
     let (links, site) = host.grow(&format!("Store {store}"), features, &ground, |host| {
         let settings = DownlinkSettings { own_datasets, ..DownlinkSettings::new(me).datasets(&DATASETS) };

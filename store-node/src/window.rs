@@ -120,6 +120,8 @@ impl Window {
             unsettled: None,
             licence: None,
             returns_only: false,
+            promotions: Vec::new(),
+            due_by_tender: Vec::new(),
         }
     }
 

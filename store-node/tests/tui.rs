@@ -28,6 +28,8 @@ mod mistakes;
 mod pages;
 #[path = "tui/pole.rs"]
 mod pole;
+#[path = "tui/promotions.rs"]
+mod promotions;
 #[path = "tui/questions.rs"]
 mod questions;
 #[path = "tui/scanner.rs"]

@@ -37,6 +37,8 @@ mod paper;
 #[path = "../processes/program.rs"]
 #[allow(dead_code)]
 mod program;
+#[path = "figures/promotions.rs"]
+mod promoting;
 #[path = "figures/replay.rs"]
 mod replay;
 #[path = "../ticketing/rush.rs"]
@@ -68,7 +70,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 11] = [
+const NAMES: [&str; 12] = [
     "till",
     "ledger",
     "screen",
@@ -79,6 +81,7 @@ const NAMES: [&str; 11] = [
     "kitchen",
     "kitchen-memory",
     "seats",
+    "promotions",
     "cluster",
 ];
 /// How long to wait for a process, or for what is expected of it.
@@ -106,6 +109,7 @@ fn main() {
             "kitchen" => system.block_on(kitchen::measure(&mut table)),
             "kitchen-memory" => system.block_on(kitchen::measure_memory(&mut table)),
             "seats" => system.block_on(seats::measure(&mut table)),
+            "promotions" => system.block_on(promoting::measure(&mut table)),
             _ => system.block_on(cluster::measure(&mut table)),
         }
     }

@@ -28,8 +28,9 @@ impl Browser {
         driver.listens(port).await;
         // Over a pipe the browser ends with its driver. Tests may run as root, who gets no sandbox.
         let profile = format!("--user-data-dir={}", folder.join("chromium").display());
-        let args =
-            ["--headless", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en", &profile];
+        let plain = ["--headless", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en"];
+        // A click does not wait for smooth scrolling.
+        let args = [&plain[..], &["--force-prefers-reduced-motion", &profile]].concat();
         let (at, wanted) =
             (format!("http://127.0.0.1:{port}/session"), json!({ "goog:chromeOptions": { "args": args } }));
         let made = call(Method::POST, &at, json!({ "capabilities": { "alwaysMatch": wanted } }))

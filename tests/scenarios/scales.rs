@@ -53,7 +53,7 @@ fn goods(price: i64) -> Vec<Item> {
     (1..=PRICES).map(make).collect()
 }
 
-async fn says(chain: &Chain, store: &StoreId, expected: &str) {
+pub(crate) async fn says(chain: &Chain, store: &StoreId, expected: &str) {
     let mut shop = chain.store(store).expect("a store").shop.clone();
     let reached = shop.wait_for(|now| now.coherence.to_string() == expected);
     let reached = tokio::time::timeout(PATIENCE, reached).await.is_ok();

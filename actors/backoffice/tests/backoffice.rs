@@ -89,6 +89,7 @@ fn sale(store: &str, sequence: u64, when: &str, tender: TenderKind, lines: &[(&s
                 off: Vec::new(),
                 load: false,
                 ticket: None,
+                facts: Default::default(),
             }
         })
         .collect();
@@ -128,6 +129,8 @@ fn sale(store: &str, sequence: u64, when: &str, tender: TenderKind, lines: &[(&s
         recalled: None,
         accounts: Vec::new(),
         points: None,
+        promotions: None,
+        price_version: None,
     }
 }
 

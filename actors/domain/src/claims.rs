@@ -1,5 +1,5 @@
-//! Scarce things that a receipt reserves before it is paid: marked units, points, gift cards, customers' money and
-//! restaurant checks.
+//! Scarce things that a receipt reserves before it is paid: marked units, points, gift cards, customers' money,
+//! coupons and restaurant checks.
 //!
 //! One protocol for all: `claim → extend → pin → confirm | release`. The owner of the thing grants a claim for a while;
 //! the payment extends it; once the fiscal device is asked it is pinned and does not lapse; the closed receipt confirms
@@ -22,6 +22,8 @@ pub enum ClaimKind {
     Mark,
     /// A restaurant check, or an equal part of one.
     Check,
+    /// A coupon, or one use of a limited promotion.
+    Promotion,
     /// Points of a customer, by operation number, as are the kinds below.
     Points,
     Gift,
@@ -32,7 +34,7 @@ pub enum ClaimKind {
 impl ClaimKind {
     /// It is held by the processing centre of customer accounts.
     pub fn is_of_account(self) -> bool {
-        !matches!(self, ClaimKind::Mark | ClaimKind::Check)
+        !matches!(self, ClaimKind::Mark | ClaimKind::Check | ClaimKind::Promotion)
     }
 
     /// Its name in tables and messages.

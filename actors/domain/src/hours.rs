@@ -38,7 +38,8 @@ impl FromStr for Hours {
             let time = NaiveTime::parse_from_str(text, "%H:%M").ok()?;
             u16::try_from(time.num_seconds_from_midnight() / 60).ok()
         };
-        let hours = text.split_once('-').and_then(|(from, until)| Some((minute(from)?, minute(until)?)));
+        let end = |text: &str| if text == "24:00" { Some(0) } else { minute(text) };
+        let hours = text.split_once('-').and_then(|(from, until)| Some((minute(from)?, end(until)?)));
         match hours {
             Some((from_minute, until_minute)) => Ok(Hours { from_minute, until_minute }),
             None => Err(NotHours { text: text.to_owned() }),
@@ -69,6 +70,7 @@ mod tests {
         assert!(at("22:00:00") && at("23:59:59") && at("00:00:00") && at("07:59:59"));
         assert!(!at("21:59:59") && !at("08:00:00"));
         assert_eq!(hours.to_string(), "22:00-08:00");
+        assert_eq!("20:00-24:00".parse::<Hours>(), "20:00-00:00".parse());
         assert!("22-8".parse::<Hours>().is_err());
     }
 }

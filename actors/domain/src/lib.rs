@@ -21,6 +21,8 @@ pub mod ledger;
 pub mod limits;
 pub mod loyalty;
 pub mod money;
+pub mod prices;
+pub mod promotion;
 pub mod quantity;
 pub mod reason;
 pub mod receipt;

@@ -24,7 +24,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::{DateTime, FixedOffset, NaiveTime};
 use serde::{Deserialize, Serialize};
 
-use crate::allocation;
 use crate::claims::Claims;
 use crate::ids::{ItemCode, OperatorNumber};
 use crate::money::{Money, Price};
@@ -40,6 +39,8 @@ mod event;
 pub mod off;
 mod payment;
 mod pricing;
+mod promoted;
+mod tax;
 mod undo;
 
 pub use decide::Input;
@@ -51,6 +52,7 @@ pub use pricing::hundredths_of;
 
 use account::{AccountAsked, Burn, KnownCustomer, Movement};
 use off::OffBy;
+use promoted::Promoted;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum State {
@@ -85,6 +87,7 @@ pub struct Receipt {
     sign: Option<Sign>,
     asked: Option<Asked>,
     discounts: Vec<Discount>,
+    promoted: Promoted,
     rounding: Money,
     customer: Option<String>,
     known: Option<Box<KnownCustomer>>,
@@ -119,6 +122,7 @@ impl Receipt {
             sign: None,
             asked: None,
             discounts: Vec::new(),
+            promoted: Promoted::default(),
             rounding: Money::ZERO,
             customer: None,
             known: None,
@@ -158,34 +162,6 @@ impl Receipt {
 
     pub fn total(&self) -> Money {
         self.total + self.tax_to_add().iter().map(|(_, vat)| *vat).sum()
-    }
-
-    /// Each line's share of the VAT that will be added, by the line's index. Empty if prices include VAT.
-    fn tax_to_add(&self) -> Vec<(usize, Money)> {
-        if self.opening.price_vat == PriceVat::Included || self.taxed {
-            return Vec::new();
-        }
-        match self.opening.vat_rounding {
-            VatRounding::Line => (0..self.lines.len())
-                .filter(|index| !self.lines[*index].voided)
-                .map(|index| (index, self.lines[index].vat_rate.added_to(self.lines[index].amount)))
-                .collect(),
-            VatRounding::Group => self.vat_by_rate(|line| !line.voided, VatRate::added_to),
-        }
-    }
-
-    /// The VAT of these lines, rounded once per rate, as each line's share by the line's index.
-    fn vat_by_rate(&self, has: impl Fn(&Line) -> bool, vat: impl Fn(VatRate, Money) -> Money) -> Vec<(usize, Money)> {
-        let mut shares = Vec::new();
-        for (rate, _) in self.turnover() {
-            let group: Vec<usize> = (0..self.lines.len())
-                .filter(|&index| has(&self.lines[index]) && self.lines[index].vat_rate == rate)
-                .collect();
-            let amounts: Vec<Money> = group.iter().map(|&index| self.lines[index].amount).collect();
-            let vat = vat(rate, amounts.iter().copied().sum());
-            shares.extend(group.into_iter().zip(allocation::spread(vat, &amounts)));
-        }
-        shares
     }
 
     pub fn discount(&self) -> Money {
@@ -275,16 +251,6 @@ impl Receipt {
         self.asked.is_some() || matches!(self.state, State::Paid | State::Fiscalising(_) | State::Fiscalised)
     }
 
-    /// VAT by rate, ascending.
-    pub fn vat(&self) -> Vec<(VatRate, Money)> {
-        by_rate(self.live_lines().map(|line| (line.vat_rate, line.vat)))
-    }
-
-    /// Turnover by rate, ascending.
-    pub fn turnover(&self) -> Vec<(VatRate, Money)> {
-        by_rate(self.live_lines().map(|line| (line.vat_rate, line.amount)))
-    }
-
     /// What was paid with each kind of tender, net of change.
     pub fn paid(&self) -> Vec<(TenderKind, Money)> {
         let mut paid: Vec<(TenderKind, Money)> = Vec::new();
@@ -316,7 +282,8 @@ impl Receipt {
                     let sum = self.reductions.entry(*line).or_insert((Quantity::ZERO, Money::ZERO));
                     *sum = (sum.0 + (before.quantity - *quantity), sum.1 + voided);
                 }
-                self.lines[index(*line)].quantity = *quantity;
+                self.line_mut(*line).quantity = *quantity;
+                self.line_mut(*line).drop_promotions();
                 self.put(&Priced { line: *line, discount: Money::ZERO, amount: *amount, vat: *vat }, OffBy::Hand);
             }
             Event::LineVoided { line } => {
@@ -335,8 +302,13 @@ impl Receipt {
             Event::PriceChanged { line, price, amount, vat, .. } => {
                 let changed = self.line_mut(*line);
                 (changed.price, changed.source) = (Price::from(*price), LineSource::OpenPrice);
+                changed.traits.facts.is_overridden = true;
+                changed.drop_promotions();
                 self.put(&Priced { line: *line, discount: Money::ZERO, amount: *amount, vat: *vat }, OffBy::Hand);
             }
+            Event::Promoted { lines } => self.promote(lines),
+            Event::CodeShown { code } => self.promoted.codes.push(code.clone()),
+            Event::Explained(report) => self.promoted.report = Some(report.clone()),
             Event::CustomerIdentified { number } => {
                 self.customer = Some(number.clone());
                 self.known = None;
@@ -455,16 +427,6 @@ impl Receipt {
     fn line_mut(&mut self, number: u32) -> &mut Line {
         self.lines.get_mut(index(number)).expect("an event names a line of its receipt")
     }
-
-    /// Each line's share of the VAT that is rounded once per rate; a voided or returned line keeps its own.
-    fn grouped_vats(&self) -> Vec<Money> {
-        let mut vats: Vec<Money> = self.lines.iter().map(|line| line.vat).collect();
-        let shares = |line: &Line| !line.voided && line.source != LineSource::Returned;
-        for (index, share) in self.vat_by_rate(shares, VatRate::contained_in) {
-            vats[index] = share;
-        }
-        vats
-    }
 }
 
 impl Line {
@@ -479,12 +441,4 @@ impl Line {
 /// The index of the line with this number.
 fn index(number: u32) -> usize {
     usize::try_from(number).ok().and_then(|number| number.checked_sub(1)).expect("lines are numbered from 1")
-}
-
-fn by_rate(sums: impl Iterator<Item = (VatRate, Money)>) -> Vec<(VatRate, Money)> {
-    let mut rates = std::collections::BTreeMap::new();
-    for (rate, sum) in sums {
-        *rates.entry(rate).or_insert(Money::ZERO) += sum;
-    }
-    rates.into_iter().collect()
 }

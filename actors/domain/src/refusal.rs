@@ -114,6 +114,16 @@ pub enum Refusal {
     OneUnit(u32),
     #[error("this unit is on the receipt already")]
     MarkTwice,
+    #[error("this coupon or code is on the receipt already")]
+    CouponTwice,
+    #[error("this is no coupon of ours, or it was misread")]
+    CouponUnknown,
+    #[error("this promotion is not running in this store now")]
+    CouponNotNow,
+    #[error("this coupon was used already")]
+    CouponUsed,
+    #[error("the head office does not answer, so the coupon cannot be checked: the customer keeps it")]
+    CouponUnchecked,
     #[error("this unit was sold already: take another one")]
     MarkSold,
     #[error("the state's system does not let this unit be sold: put it aside and take another one")]

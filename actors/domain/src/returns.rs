@@ -11,11 +11,11 @@ use rust_decimal::Decimal;
 use crate::ids::ItemCode;
 use crate::money::{Money, Price};
 use crate::quantity::{Quantity, Unit};
-use crate::receipt::off::Off;
+use crate::receipt::off::{Off, OffBy};
 use crate::receipt::{LineSource, LineTraits, Mark, NewLine};
 use crate::refusal::Refusal;
-use crate::rounding;
 use crate::vat::VatRate;
+use crate::{allocation, rounding};
 
 /// A line of a sale, with the quantity that was already returned.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -119,6 +119,28 @@ pub(crate) fn up_to(sold: Quantity, quantity: Quantity, sum: Money) -> Money {
         minor * part / all
     };
     Money::from_minor(i64::try_from(up_to).expect("a part is within its sum"))
+}
+
+/// What promotions took off the first `quantity` of a line.
+pub fn promoted_of(line: &SoldLine, quantity: Quantity) -> Money {
+    let off = line.off_between(Quantity::ZERO, quantity).into_iter();
+    off.filter(|off| matches!(off.by, OffBy::Promotion(_))).map(|off| off.amount).sum()
+}
+
+/// Refunds `sum` less for these lines, but not less than nothing; a `sum` below zero refunds more. The difference stands
+/// as a part of each line's first promotion, or else of `promotion`.
+pub fn withhold(lines: &mut [NewLine], sum: Money, promotion: u32) {
+    let amounts: Vec<Money> = lines.iter().map(|line| line.amount.unwrap_or_default()).collect();
+    let parts = allocation::spread(sum.min(amounts.iter().copied().sum()), &amounts);
+    for ((line, amount), part) in lines.iter_mut().zip(amounts).zip(parts).filter(|(_, part)| !part.is_zero()) {
+        (line.amount, line.vat) = (Some(amount - part), None);
+        match line.off.iter_mut().find(|off| matches!(off.by, OffBy::Promotion(_))) {
+            Some(off) => off.amount += part,
+            None => line.off.push(Off { by: OffBy::Promotion(promotion), amount: part }),
+        }
+        line.off.retain(|off| !off.amount.is_zero());
+        line.off.sort_by_key(|off| off.by);
+    }
 }
 
 /// Everything that is left of a receipt, as return lines.

@@ -13,6 +13,19 @@ pub fn to_money(decimal: Decimal) -> Money {
     Money::from_decimal_exact(rounded).expect("an amount of money overflows")
 }
 
+/// `parts` of `all` parts of a sum that is not negative.
+pub(crate) fn share(sum: Money, parts: i64, all: i64) -> Money {
+    let (exact, all) = (i128::from(sum.minor()) * i128::from(parts), i128::from(all));
+    Money::from_minor(i64::try_from((2 * exact + all) / (2 * all)).expect("a share is within its sum"))
+}
+
+/// What comes off, given in fractions of which `per_minor` make a minor unit. Its halves go down, so that those of what
+/// is left go up.
+pub(crate) fn half_down(fractions: i128, per_minor: i128) -> Money {
+    let minor = (2 * fractions + per_minor - 1) / (2 * per_minor);
+    Money::from_minor(i64::try_from(minor).expect("an amount of money overflows"))
+}
+
 /// What `quantity` of something costs at `price` a unit.
 pub fn line_amount(price: impl Into<Price>, quantity: Quantity) -> Money {
     to_money(price.into().to_decimal() * quantity.to_decimal())

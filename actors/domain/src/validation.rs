@@ -9,7 +9,7 @@ use crate::money::Money;
 pub struct Mistake {
     /// The name or path of the field; empty if no single field is at fault.
     pub field: String,
-    /// The key of the text that explains it, in `actors/dataserver/locales`.
+    /// The key of the text that explains it, in the `locales` of the feature that asks for the check.
     pub key: &'static str,
     pub args: Vec<(&'static str, String)>,
 }
@@ -45,7 +45,7 @@ macro_rules! require {
     };
 }
 
-pub(crate) fn check_text(field: &str, text: &str, chars_max: usize) -> Result<(), Mistake> {
+pub fn check_text(field: &str, text: &str, chars_max: usize) -> Result<(), Mistake> {
     require!(!text.trim().is_empty(), field, "bad-empty");
     require!(text.trim() == text, field, "bad-spaces", given = text);
     require!(!text.chars().any(char::is_control), field, "bad-control");

@@ -24,6 +24,10 @@ mod loyalty_tiers;
 mod parts;
 #[path = "rules/payment.rs"]
 mod payment;
+#[path = "rules/promotion_kinds.rs"]
+mod promotion_kinds;
+#[path = "rules/promotion_properties.rs"]
+mod promotion_properties;
 #[path = "rules/properties.rs"]
 mod properties;
 #[path = "rules/scripts.rs"]

@@ -43,6 +43,8 @@ pub(crate) fn receipt(uid: ReceiptId, store: StoreId, at: DateTime<FixedOffset>,
         recalled: None,
         accounts: Vec::new(),
         points: None,
+        promotions: None,
+        price_version: None,
     }
 }
 

@@ -47,6 +47,10 @@ pub const LICENCE_HEARTBEAT: u32 = 16;
 pub const ORDERS: u32 = 17;
 /// A till or a gate asks its ticket server. The tickets feature defines both bodies.
 pub const TICKETS: u32 = 18;
+/// Body `v1::promotions::ClaimUses`, answer a `bool`. A store passes it on to the head office.
+pub const CLAIM_USES: u32 = 19;
+/// No body; the answer is the store's time with its offset.
+pub const STORE_TIME: u32 = 20;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));

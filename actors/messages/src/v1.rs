@@ -6,6 +6,7 @@ pub mod document;
 pub mod exchange;
 pub mod kitchen;
 pub mod licence;
+pub mod promotions;
 pub mod receipt;
 pub mod requests;
 pub mod scales;

@@ -1,8 +1,10 @@
 //! What a check costs, whole or in equal parts, and its pre-bill. Pure.
 
+use chrono::NaiveDateTime;
 use domain::allocation::spread;
 use domain::ids::ItemCode;
 use domain::money::Money;
+use domain::promotion::{Article, LineFacts};
 use domain::quantity::Quantity;
 use domain::rounding;
 use domain::vat::VatRate;
@@ -31,6 +33,8 @@ pub struct BillRow {
     pub amount: Money,
     pub vat_rate: VatRate,
     pub vat: Money,
+    /// Of its first portion.
+    pub ordered: Option<NaiveDateTime>,
 }
 
 /// `hundredths` of a per cent of `sum`.
@@ -96,25 +100,31 @@ impl Sums {
 
 /// The rows of the whole check, the service charge last.
 pub fn rows(check: &Check, words: &Words) -> Vec<BillRow> {
+    rows_by(check, words, false)
+}
+
+fn rows_by(check: &Check, words: &Words, by_time: bool) -> Vec<BillRow> {
     let wanted = || check.lines.iter().filter(|line| line.count > 0);
     let sum = |lines: &[&Line], of: fn(&Line) -> Money| lines.iter().map(|line| of(line)).sum::<Money>();
-    let dishes = grouped(wanted(), |a, b| is_same_row(a, b)).into_iter().map(|lines| {
-        let (portion, amount) = (&lines[0].portion, sum(&lines, |line| line.sums.amount));
-        let (count, in_one) =
-            (lines.iter().map(|line| i64::from(line.count)).sum::<i64>(), 1 + i64::from(portion.is_half));
-        BillRow {
-            code: portion.code.clone(),
-            name: portion.full_name(),
-            section: portion.section.clone(),
-            is_discountable: portion.is_discountable,
-            quantity: Quantity::from_thousandths(count * 1_000 / in_one),
-            price: Money::from_minor(portion.price.minor() * in_one),
-            discount: sum(&lines, Line::regular) - amount,
-            amount,
-            vat_rate: portion.vat,
-            vat: sum(&lines, |line| line.sums.vat),
-        }
-    });
+    let dishes =
+        grouped(wanted(), |a, b| is_same_row(a, b) && (!by_time || a.ordered == b.ordered)).into_iter().map(|lines| {
+            let (portion, amount) = (&lines[0].portion, sum(&lines, |line| line.sums.amount));
+            let (count, in_one) =
+                (lines.iter().map(|line| i64::from(line.count)).sum::<i64>(), 1 + i64::from(portion.is_half));
+            BillRow {
+                code: portion.code.clone(),
+                name: portion.full_name(),
+                section: portion.section.clone(),
+                is_discountable: portion.is_discountable,
+                quantity: Quantity::from_thousandths(count * 1_000 / in_one),
+                price: Money::from_minor(portion.price.minor() * in_one),
+                discount: sum(&lines, Line::regular) - amount,
+                amount,
+                vat_rate: portion.vat,
+                vat: sum(&lines, |line| line.sums.vat),
+                ordered: lines[0].ordered,
+            }
+        });
     let charges = grouped(wanted(), |a, b| a.terms.service == b.terms.service).into_iter().filter_map(|lines| {
         let (service, amount) = (lines[0].terms.service?, sum(&lines, |line| line.sums.service));
         amount.is_positive().then(|| BillRow {
@@ -128,6 +138,7 @@ pub fn rows(check: &Check, words: &Words) -> Vec<BillRow> {
             amount,
             vat_rate: service.vat,
             vat: sum(&lines, |line| line.sums.service_vat),
+            ordered: None,
         })
     });
     dishes.chain(charges).collect()
@@ -139,12 +150,12 @@ pub fn percent(hundredths: u32) -> String {
 }
 
 /// The rows of each of the check's equal parts. Each row's odd pennies go to the parts that have had the fewest, so the
-/// totals differ by one penny at most.
-pub fn parts(check: &Check, words: &Words) -> Vec<Vec<BillRow>> {
+/// totals differ by one penny at most. `by_time` keeps portions apart that were ordered at different times.
+pub fn parts(check: &Check, words: &Words, by_time: bool) -> Vec<Vec<BillRow>> {
     let count = check.parts.len().max(1);
     let equal = vec![Money::from_minor(1); count];
     let (mut parts, mut odd_pennies) = (vec![Vec::new(); count], 0);
-    for row in rows(check, words) {
+    for row in rows_by(check, words, by_time) {
         let mut amounts = spread(row.amount, &equal);
         amounts.rotate_right(odd_pennies % count);
         odd_pennies += row.amount.minor().unsigned_abs() as usize % count;
@@ -164,6 +175,17 @@ pub fn parts(check: &Check, words: &Words) -> Vec<Vec<BillRow>> {
     parts
 }
 
+/// A row with its number, as promotions see it. They do not go on top of the check's own discount.
+pub fn article((line, row): (u32, &BillRow)) -> Article {
+    Article {
+        group: row.section.clone(),
+        regular: row.amount + row.discount,
+        is_discountable: row.is_discountable && row.discount.is_zero(),
+        facts: LineFacts { ordered: row.ordered, ..LineFacts::default() },
+        ..Article::new(line, row.code.clone(), row.price.into(), row.quantity)
+    }
+}
+
 pub fn total(rows: &[BillRow]) -> Money {
     rows.iter().map(|row| row.amount).sum()
 }
@@ -181,7 +203,7 @@ pub fn pre_bill(head: &Head, check: &Check, words: &Words) -> Slip {
     // Printers have no narrow spaces.
     let money = |amount: Money| words.money(amount).replace('\u{202f}', " ").replace('\u{2212}', "-");
     let text = |text: String| (text, String::new());
-    let (all, parts) = (rows(check, words), parts(check, words));
+    let (all, parts) = (rows(check, words), parts(check, words, false));
     let (charges, dishes): (Vec<_>, Vec<_>) = all.iter().partition(|row| row.code.0 == SERVICE_CODE);
     let discount: Money = dishes.iter().map(|row| row.discount).sum();
     let mut slip = vec![text(words.say("bill-title")), (place(head, words), head.waiter.clone()), text(String::new())];

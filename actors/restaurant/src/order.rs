@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use chrono::{DateTime, FixedOffset};
+use chrono::{DateTime, FixedOffset, NaiveDateTime};
 use derive_more::Display;
 use domain::ids::{ItemCode, ReceiptId, TillId};
 use domain::money::Money;
@@ -179,6 +179,9 @@ pub struct Line {
     pub course: u8,
     pub terms: Terms,
     pub sums: Sums,
+    /// The minute in which it was ordered, for happy hours.
+    #[serde(default)]
+    pub ordered: Option<NaiveDateTime>,
 }
 
 /// A line's shares of what is rounded once for its check. They move with it, so a split changes no total (I-R4).

@@ -6,6 +6,7 @@ use std::time::Duration;
 use domain::ids::TillId;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
+use link::datasets::DatasetSource;
 use link::requests::{Answer, ORDERS, Question};
 use messages::codec::{from_body, to_body};
 use migrations::database::Database;
@@ -41,10 +42,10 @@ pub struct Restaurant {
 }
 
 /// `database` has the schema of `RestaurantMigrator`.
-pub fn grow(host: &mut Host, database: Database, print: PrintLine) -> Restaurant {
+pub fn grow(host: &mut Host, database: Database, catalogue: Arc<dyn DatasetSource>, print: PrintLine) -> Restaurant {
     let (reader, store, clock) = (database.reader.clone(), Store(database), host.clock.clone());
     let ((published, menu), (publish, views)) = (watch::channel(Arc::default()), watch::channel(Arc::default()));
-    let (catalogue, changed) = (host.datasets.clone(), host.datasets_changed.clone());
+    let changed = host.datasets_changed.clone();
     let keeping = menu_keeper::Ports { store: store.clone(), catalogue, changed, published };
     let serving =
         server::Ports { store: store.clone(), clock: clock.clone(), menu: menu.clone(), print, views: publish };

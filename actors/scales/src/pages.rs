@@ -32,6 +32,8 @@ pub struct Shelves {
     pub store: StoreId,
     /// Of the store's catalogue.
     pub reader: DatabaseConnection,
+    /// Gives an item the price that a document sets for this store.
+    pub put_price_on: Arc<dyn Fn(&mut messages::v1::catalogue::Item) + Send + Sync>,
     pub clock: Clock,
     pub shop: watch::Receiver<Arc<ShopNow>>,
     pub scales: StoreScales,

@@ -61,7 +61,8 @@ impl ShelfLabels {
         };
         let says = self.hasher.hash_one((&item.name, item.price, &item.barcodes));
         let before = self.said.insert(key, says);
-        let is_news = self.noted.is_some_and(|noted| version > noted);
+        // A price document changes the label without a new version of the item.
+        let is_news = self.noted.is_some_and(|noted| version > noted || before.is_some());
         if is_news && before != Some(says) {
             self.changed.push((code.to_owned(), version));
         }
@@ -69,7 +70,7 @@ impl ShelfLabels {
 
     /// Persist the changes seen up to this catalogue version.
     pub(crate) async fn keep(&mut self, version: u64) -> Result<(), DbErr> {
-        if self.noted == Some(version) {
+        if self.noted == Some(version) && self.changed.is_empty() {
             return Ok(());
         }
         let transaction = self.database.begin().await?;

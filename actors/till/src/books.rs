@@ -24,6 +24,7 @@ use uuid::Uuid;
 
 use crate::catalogue::Catalogue;
 use crate::desk::{Desk, Record, SignedOn};
+use crate::pricing::StoreClock;
 use crate::settings::{SagaStep, TillPorts, TillSettings};
 use crate::store::{self, Changes, CommitError, Standing};
 use crate::vat_rates::VatRates;
@@ -44,6 +45,7 @@ pub struct Books {
     /// The right that the current command lacks, and the money at stake; the dialogue asks a supervisor for it.
     pub(crate) lacks: Option<(Asked, Option<Money>)>,
     pub(crate) vat_rates: VatRates,
+    pub(crate) store_clock: StoreClock,
     pub(crate) settings: TillSettings,
     pub(crate) database: Database,
     pub(crate) catalogue: Catalogue,
@@ -64,6 +66,7 @@ impl Books {
             parked: 0,
             lacks: None,
             vat_rates: VatRates::default(),
+            store_clock: StoreClock::default(),
             settings,
             database: ports.database.clone(),
             catalogue: ports.catalogue.clone(),
@@ -242,6 +245,7 @@ impl Books {
             of,
             of_fiscal: self.desk().fiscal_code.clone().filter(|_| kind == ReceiptKind::Return && of.is_none()),
             recalled: None,
+            price_version: self.catalogue.price_version(),
         })
     }
 

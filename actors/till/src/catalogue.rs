@@ -9,6 +9,7 @@
 
 mod items;
 mod mending;
+mod prices;
 mod rows;
 mod settings;
 mod sink;
@@ -24,9 +25,11 @@ use domain::barcode::{
 };
 use domain::ids::{ItemCode, StoreId};
 use domain::money::{Money, Price};
+use domain::promotion::Rules;
 use domain::quantity::Quantity;
 use domain::rounding;
 use messages::v1::catalogue::{ITEMS, Item, Unit};
+use messages::v1::promotions::PRICES;
 use messages::v1::settings::Section;
 use migrations::CatalogueMigrator;
 use migrations::database::Database;
@@ -115,6 +118,8 @@ impl Found {
 #[derive(Clone, Debug)]
 pub struct Catalogue {
     shared: Arc<Shared>,
+    /// Without it, items have their own prices.
+    pricing: Option<Box<prices::Pricing>>,
 }
 
 #[derive(Debug)]
@@ -122,7 +127,9 @@ struct Shared {
     database: Database,
     rules: RwLock<Arc<InStoreRules>>,
     settings: RwLock<Arc<Settings>>,
+    promotions: RwLock<Arc<Rules>>,
     items_version: AtomicU64,
+    price_version: AtomicU64,
 }
 
 impl Catalogue {
@@ -133,14 +140,16 @@ impl Catalogue {
         rows::load_again_unless(&database.writer, LAYOUT).await?;
         let rules = rows::rules(&database.reader).await?;
         let items_version = rows::cursor(&database.reader, ITEMS).await?;
-        let settings = Settings::new(rows::settings(&database.reader).await?);
+        let settings = Settings::new(rows::bodies(&database.reader, "till_setting").await?);
         let shared = Shared {
+            promotions: RwLock::new(prices::rules(&database.reader).await?),
+            price_version: AtomicU64::new(rows::cursor(&database.reader, PRICES).await?),
             database,
             rules: RwLock::new(Arc::new(rules)),
             settings: RwLock::new(Arc::new(settings)),
             items_version: AtomicU64::new(items_version),
         };
-        Ok(Catalogue { shared: Arc::new(shared) })
+        Ok(Catalogue { shared: Arc::new(shared), pricing: None })
     }
 
     /// Where the link puts what it receives.
@@ -190,7 +199,7 @@ impl Catalogue {
     }
 
     pub async fn by_code(&self, code: &ItemCode) -> Result<Option<Item>, DbErr> {
-        Ok(rows::items(self.reader(), &[(rows::CODE, &code.0)]).await?.pop())
+        Ok(self.items(&[(rows::CODE, &code.0)]).await?.pop())
     }
 
     /// Items that match a few letters or digits: first by a whole code, then by its beginning, then by name.
@@ -200,7 +209,7 @@ impl Catalogue {
             return Ok(Vec::new());
         }
         let mut items = self.known(text, text).await?;
-        items.extend(rows::items_by_code(self.reader(), text, limit).await?);
+        items.extend(self.repriced(rows::items_by_code(self.reader(), text, limit).await?).await?);
         items.extend(self.by_name(text, limit).await?);
         let mut items = rows::distinct(items);
         items.truncate(limit);
@@ -219,7 +228,7 @@ impl Catalogue {
         let forms_as = |kind| forms.iter().map(move |form| (kind, form.as_str()));
         let exact: Vec<_> =
             [(rows::CODE, text), (rows::PLU, text)].into_iter().chain(forms_as(rows::BARCODE)).collect();
-        let items = rows::items(self.reader(), &exact).await?;
+        let items = self.items(&exact).await?;
         if !items.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
             return Ok(items);
         }
@@ -229,7 +238,7 @@ impl Catalogue {
         loose.extend([rows::BARCODE, rows::PLU].map(|kind| (kind, text.trim_start_matches('0'))));
         let expanded = upc_a_of_bare_upc_e(text).map(|upc_a| spellings(&upc_a)).unwrap_or_default();
         loose.extend(expanded.iter().map(|form| (rows::BARCODE, form.as_str())));
-        rows::items(self.reader(), &loose).await
+        self.items(&loose).await
     }
 
     async fn find_elements(&self, elements: &Elements, gtin: &str) -> Result<Found, DbErr> {
@@ -259,11 +268,15 @@ impl Catalogue {
         if short.is_empty() {
             return Ok(Vec::new());
         }
-        let items = rows::items(self.reader(), &[(rows::PLU, short)]).await?;
+        let items = self.items(&[(rows::PLU, short)]).await?;
         if !items.is_empty() {
             return Ok(items);
         }
-        rows::items(self.reader(), &[(rows::CODE, number), (rows::CODE, short)]).await
+        self.items(&[(rows::CODE, number), (rows::CODE, short)]).await
+    }
+
+    async fn items(&self, ways: &[rows::KnownAs<'_>]) -> Result<Vec<Item>, DbErr> {
+        self.repriced(rows::items(self.reader(), ways).await?).await
     }
 
     fn rules(&self) -> Arc<InStoreRules> {
@@ -277,8 +290,14 @@ impl Catalogue {
 
 impl Shared {
     async fn reload_settings(&self) -> Result<(), DbErr> {
-        let settings = Arc::new(Settings::new(rows::settings(&self.database.reader).await?));
+        let settings = Arc::new(Settings::new(rows::bodies(&self.database.reader, "till_setting").await?));
         *self.settings.write().unwrap_or_else(PoisonError::into_inner) = settings;
+        Ok(())
+    }
+
+    async fn reload_promotions(&self) -> Result<(), DbErr> {
+        let rules = prices::rules(&self.database.reader).await?;
+        *self.promotions.write().unwrap_or_else(PoisonError::into_inner) = rules;
         Ok(())
     }
 

@@ -2,7 +2,7 @@
 
 use domain::barcode::mark::UnitCode;
 use domain::money::Money;
-use domain::receipt::{Discount, DiscountBy, Input, Line, Receipt, ReceiptKind, hundredths_of};
+use domain::receipt::{Discount, DiscountBy, Input, Receipt, ReceiptKind, hundredths_of};
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use messages::v1::till::{Ask, TillError, TillReply};
@@ -37,7 +37,7 @@ pub(crate) async fn change(
     }
     let mut records = books.decide(&input)?;
     let is_fixed = |discount: &Discount| discount.line.is_none() && matches!(discount.by, DiscountBy::Amount(_));
-    if after.discount().is_zero() && after.discounts().iter().any(is_fixed) {
+    if after.discount_by_hand().is_zero() && after.discounts().iter().any(is_fixed) {
         // The discounted lines were voided. Remove the discount, or the next item would get it without approval.
         let removed = after.decide(&Input::RemoveDiscount { line: None }).map_err(refused)?;
         records.extend(removed.into_iter().map(Record::Receipt));
@@ -65,7 +65,7 @@ async fn check_price(books: &Books, after: &Receipt, line: u32, price: Money) ->
     if after.opening().kind == ReceiptKind::Sale {
         return if line.traits.load.is_some() { check_loads(books, after).await } else { Ok(()) };
     }
-    let item = books.catalogue.by_code(&line.code).await.map_err(not_read)?;
+    let item = books.goods().by_code(&line.code).await.map_err(not_read)?;
     let item = item.filter(|item| item.open_price.is_none() && !item.buy_back);
     match item.map(|item| lowest_price(books, &item, price.into()).rounded()) {
         Some(to) if to < price => Err(refused(Refusal::PriceOutOfRange { from: Money::ZERO, to })),
@@ -79,7 +79,7 @@ fn needs(before: &Receipt, after: &Receipt, input: &Input) -> Vec<(Asked, Money)
         Input::Discount(Discount { line, by, .. }) => {
             let hundredths = hundredths_of(*by, before.discountable(*line)).max(stacked_hundredths(after));
             let discounted = after.live_lines().filter(|live| line.is_none_or(|line| live.number == line));
-            return vec![(Asked::Discount { hundredths }, discounted.map(Line::discount).sum())];
+            return vec![(Asked::Discount { hundredths }, discounted.map(|it| it.discount() - it.promoted()).sum())];
         }
         Input::ChangePrice { price, .. } => Some((Asked::Right(Right::ChangePrice), *price)),
         // Reducing a quantity counts as a void; increasing it does not.
@@ -92,7 +92,7 @@ fn needs(before: &Receipt, after: &Receipt, input: &Input) -> Vec<(Asked, Money)
     // A discount of a fixed amount becomes a larger share when the goods under it shrink.
     let shares = fixed_hundredths(before).zip(fixed_hundredths(after));
     let grown = shares.filter(|(before, after)| after > before).map(|(_, after)| after).max();
-    own.into_iter().chain(grown.map(|hundredths| (Asked::Discount { hundredths }, after.discount()))).collect()
+    own.into_iter().chain(grown.map(|hundredths| (Asked::Discount { hundredths }, after.discount_by_hand()))).collect()
 }
 
 /// All discounts together, which count against one limit. If all are percentages, the penny that rounding may add to
@@ -100,7 +100,7 @@ fn needs(before: &Receipt, after: &Receipt, input: &Input) -> Vec<(Asked, Money)
 fn stacked_hundredths(receipt: &Receipt) -> u32 {
     let penny = |discount: &Discount| matches!(discount.by, DiscountBy::Percent { .. }).then(|| Money::from_minor(1));
     let rounding = receipt.discounts().iter().map(penny).sum::<Option<Money>>().unwrap_or_default();
-    share(receipt.discount() - rounding, receipt.discount() + receipt.discountable(None))
+    share(receipt.discount_by_hand() - rounding, receipt.discount_by_hand() + receipt.discountable(None))
 }
 
 /// For each discount of a fixed amount, the share that is taken off what it applies to.

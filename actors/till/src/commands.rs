@@ -15,6 +15,7 @@ use crate::finding::find_sale;
 use crate::operations::{close_shift, count, move_cash, open_drawer, open_shift, report_x};
 use crate::parking::list_parked;
 use crate::participants::Moment;
+use crate::promoting;
 use crate::returns::{choose_next, pick};
 use crate::selling::check_price;
 use crate::till::Till;
@@ -84,11 +85,12 @@ impl Till {
         }))
     }
 
-    pub(crate) async fn perform(&mut self, command: TillCommand) -> Result<TillReply, TillError> {
+    pub(crate) async fn perform(&mut self, mut command: TillCommand) -> Result<TillReply, TillError> {
         use TillCommand as Do;
         if matches!(command, Do::Pay { .. } | Do::Burn { .. } | Do::ChangeToPoints { .. }) {
             self.books.require_vat_rates_to_pay().await?;
             self.participants.change(&mut self.books, Moment::Paying).await?;
+            Box::pin(self.promote_payment(&mut command)).await?;
         }
         let of_lines = is_of_lines(&command);
         let mut reply = Box::pin(self.dispatch(command)).await?;
@@ -114,6 +116,7 @@ impl Till {
             Do::Weigh { data, tare } => self.weigh(data, tare).await,
             Do::RepeatLast => self.repeat_last().await,
             Do::CheckPrice { data } => check_price(books, &dialogue.answers, data).await,
+            Do::Explain => self.explain(),
             Do::Sell { item, quantity, price, vat } => self.sell(item, quantity, price, vat).await,
             Do::ChangeQuantity { line, quantity } => {
                 change(books, dialogue, line, Input::ChangeQuantity { line, quantity }).await
@@ -165,6 +168,10 @@ impl Till {
             Do::Reprint { sequence } => devices.reprint(books, sequence).await,
             Do::Permit(asked) => books.require(asked).await.map(|()| TillReply::default()),
             Do::PrintSlip(slip) => devices.print_slip(books, slip).await,
+            Do::PrintBill { mut slip, articles, total, label, language } => {
+                slip.rows.extend(promoting::quote(books, articles, total, label, &language));
+                devices.print_slip(books, slip).await
+            }
             Do::Train { on: true } => self.begin_training().await,
             Do::Train { on: false } | Do::Answer(_) | Do::Approve { .. } | Do::Decline => {
                 Err(refused(Refusal::NothingAsked))

@@ -141,7 +141,7 @@ async fn to_approve(
         }
         Do::Sell { item: ItemChoice::Name(name), price, .. } => (Some(name.clone()), price.or(answers.price)),
         Do::Sell { item: ItemChoice::Code(code), price, .. } => {
-            let item = books.catalogue.by_code(code).await.map_err(not_read)?;
+            let item = books.goods().by_code(code).await.map_err(not_read)?;
             (Some(item.map_or_else(|| code.0.clone(), |item| item.name)), price.or(answers.price))
         }
         Do::Scan { data, .. } | Do::Weigh { data, .. } => {
@@ -170,12 +170,15 @@ impl Till {
     pub(crate) async fn run(&mut self, command: TillCommand, answers: Answers) -> Result<TillReply, TillError> {
         self.dialogue.answers = answers.clone();
         self.books.lacks = None;
-        let done = self.perform(command.clone()).await;
+        let mut done = self.perform(command.clone()).await;
         if let Err(TillError::Asks(ask)) = &done {
             let wanted = to_approve(&self.books, &command, &answers).await?;
             self.dialogue.pending = Some(Pending { command, answers, ask: ask.clone(), wanted });
         }
         self.books.withdraw_credit().await;
+        if let (true, Ok(reply)) = (self.promote().await, &mut done) {
+            reply.due = self.books.due();
+        }
         Box::pin(self.follow_up(done)).await
     }
 

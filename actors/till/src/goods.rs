@@ -121,6 +121,7 @@ pub(crate) async fn ready(
     }
     let mut permitted = Changes::default();
     if let (LineSource::Label, Some(amount)) = (line.source, line.amount)
+        && !line.traits.facts.is_pack
         && (line.price != item.price || line_amount(line.price, line.quantity) != amount)
     {
         // The scale or the label has an old price, or somebody set a price at the scale. The customer pays what the
@@ -142,7 +143,7 @@ pub(crate) async fn ready(
         permitted = permit_price(books, Some(item), price.into()).await?;
         (line.price, line.source) = (price.into(), LineSource::OpenPrice);
     }
-    if returns && item.open_price.is_none() {
+    if returns && item.open_price.is_none() && !line.traits.facts.is_pack {
         line.price = lowest_price(books, item, line.price);
     }
     if item.marked {
@@ -158,7 +159,7 @@ pub(crate) async fn ready(
 /// The deposit of `item`, for the line that is added next.
 pub(crate) async fn deposit_of(books: &Books, item: &Item, quantity: Quantity) -> Result<Option<NewLine>, TillError> {
     let Some(code) = &item.deposit else { return Ok(None) };
-    let deposit = books.catalogue.by_code(code).await.map_err(not_read)?;
+    let deposit = books.goods().by_code(code).await.map_err(not_read)?;
     let deposit = deposit.ok_or_else(|| refused(Refusal::UnknownCode(code.0.clone())))?;
     let mut deposit = line_of(deposit, quantity);
     deposit.traits.deposit_of = Some(next_line(books));
@@ -226,7 +227,7 @@ async fn unit_of(books: &Books, answered: &Answers, item: &Item, unit: Option<Un
         (None, None) => return Err(TillError::Asks(Ask::Mark { name: item.name.clone() })),
         (None, Some(code)) => {
             let unit = UnitCode::parse(code).ok_or_else(|| refused(Refusal::NotTheMark(item.name.clone())))?;
-            match books.catalogue.find(code).await.map_err(not_read)?.of_item(&item.code) {
+            match books.goods().find(code).await.map_err(not_read)?.of_item(&item.code) {
                 Some(Found::Item(_)) => unit,
                 _ => return Err(refused(Refusal::NotTheMark(item.name.clone()))),
             }

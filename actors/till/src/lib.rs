@@ -22,6 +22,7 @@
 //! - `dialogue`: prompts to the cashier, and the last results.
 //! - `linked`: pairs of receipts, for `exchange` and `correction`.
 //! - `accounts`: customers, their points and gift cards.
+//! - `pricing`, `promoting`: the store's prices and time, promotions and coupons.
 //! - `participants`: features that take part in receipts, such as `marks`. One joins with a row in [`TillPorts`].
 //!
 //! `commands` maps each command to the module that handles it.
@@ -50,6 +51,8 @@ mod operations;
 mod parking;
 mod participants;
 mod paying;
+mod pricing;
+mod promoting;
 pub mod receipt_text;
 pub mod records;
 mod recovery;

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use domain::ids::ReceiptId;
+use domain::promotion::LineFacts;
 use domain::receipt::{Input, LineSource, Mark, NewLine, PriceVat, ReceiptKind, VatRounding};
 use domain::refusal::Refusal;
 use link::requests::{LIST_PARKED, TAKE_PARKED};
@@ -202,7 +203,8 @@ async fn go_on_with(
         Some(Input::Discount(discount))
     });
     let customer = parked.customer.clone().map(|number| Input::Customer { number });
-    for input in discounts.chain(customer) {
+    let codes = parked.promotions.iter().flat_map(|report| &report.occasion.codes).cloned().map(Input::ShowCode);
+    for input in discounts.chain(customer).chain(codes) {
         if let Err(refusal) = draft.decide(&input) {
             notes.push(refusal.to_string());
         }
@@ -227,10 +229,10 @@ async fn taken_up(
     keep: bool,
     notes: &mut Vec<String>,
 ) -> Result<NewLine, TillError> {
-    let item = books.catalogue.by_code(&line.code).await.map_err(not_read)?;
+    let item = books.goods().by_code(&line.code).await.map_err(not_read)?;
     let mark = line.mark.as_ref().map(|mark| Mark { identity: mark.clone(), code: mark.clone() });
     let regular = line.amount + line.discount;
-    let by_price = domain::rounding::line_amount(line.unit_price, line.quantity) == regular;
+    let by_price = domain::rounding::line_amount(line.unit_price, line.quantity) == regular && !line.facts.is_pack;
     let kept = |amount, source| {
         let (code, name) = (line.code.clone(), line.name.clone());
         NewLine { amount, source, ..entered(code, name, line.unit_price, line.quantity, line.vat_rate) }
@@ -258,6 +260,9 @@ async fn taken_up(
         None => kept(None, LineSource::OpenPrice),
     };
     new.traits.mark = mark;
+    let is_overridden = line.facts.is_overridden && new.source != LineSource::Catalogue;
+    new.traits.facts = LineFacts { entered_s: None, is_overridden, ..line.facts.clone() };
+    books.note_facts(&mut new).await?;
     Ok(new)
 }
 

@@ -1,4 +1,4 @@
-//! Features that take part in receipts: marked units, and whatever a shop adds (restaurant checks, seats, promotions).
+//! Features that take part in receipts: marked units, and whatever a shop adds (restaurant checks, seats).
 //! The till is given a list of them and calls each at fixed points in a receipt's life.
 //!
 //! Scarce things follow the protocol of [`domain::claims`]: claimed with their line, extended with each payment, pinned

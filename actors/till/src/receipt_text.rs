@@ -12,6 +12,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use devices::printer::PrintLine;
+use domain::money::Money;
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
 
@@ -65,6 +66,11 @@ pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &Paper) -> Vec<
 /// Name of the line that sells points for change.
 pub(crate) fn change_in_points(language: &str) -> &'static str {
     Words::of(language).say(CHANGE_IN_POINTS)
+}
+
+/// An amount as receipts print it, for a slip.
+pub(crate) fn figure(language: &str, amount: Money) -> String {
+    Words::of(language).figure(amount).replace(char::is_whitespace, " ")
 }
 
 /// Can receipts be printed with this template?

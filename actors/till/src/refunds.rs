@@ -118,7 +118,7 @@ pub(crate) fn was_debited(sale: &v1::Receipt, kind: TenderKind) -> bool {
 }
 
 /// The returns of a sale that can be read, here or above. The customer waits for at most one unanswered request.
-async fn earlier_returns(books: &Books, found: &FoundReceipt) -> Result<Vec<v1::Receipt>, TillError> {
+pub(crate) async fn earlier_returns(books: &Books, found: &FoundReceipt) -> Result<Vec<v1::Receipt>, TillError> {
     let (mut returns, mut reachable) = (Vec::new(), true);
     for uid in found.returned.iter().map(|returned| returned.by).collect::<BTreeSet<_>>() {
         match store::receipt(&books.database.reader, uid).await.map_err(not_read)? {

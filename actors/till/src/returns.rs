@@ -104,6 +104,7 @@ impl Till {
             let sold = sale.lines.iter().find(|sold| Some(sold.line) == line.of_line);
             line.traits.ticket = sold.and_then(|sold| sold.ticket.clone());
         }
+        Box::pin(self.reprice_return(found, &mut back)).await?;
         self.participants.price_return(&mut back).await?;
         draft.decide(&Input::Add(back)).map_err(refused)?;
         let customer = self.accounts.owner_of(books, found).await;

@@ -107,6 +107,7 @@ impl Till {
         let (movements, points) = self.accounts.movements(&self.books, receipt);
         closed.accounts = movements.iter().map(wire::operation).collect();
         closed.points = points;
+        closed.promotions = receipt.report().cloned().map(Box::new);
         let changes = Changes {
             records: vec![Record::Receipt(Event::Fiscalised { sign }), Record::Receipt(Event::Closed { at })],
             ended: Some(Ended { receipt: closed.clone(), how: How::Closed }),

@@ -2,6 +2,7 @@
 
 use domain::barcode::in_store::LabelKind;
 use domain::barcode::mark::UnitCode;
+use domain::barcode::spellings;
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -31,12 +32,24 @@ impl Till {
         if let Found::NotForSale { kind: LabelKind::Card, value } = found {
             return self.accounts.customer(&mut self.books, &value).await;
         }
+        let code = match &found {
+            Found::NotForSale { kind: LabelKind::Coupon, value } => Some(value),
+            found => found.item().is_none().then_some(&data),
+        };
+        if let Some(code) = code
+            && let Some(reply) = Box::pin(self.take_code(code)).await?
+        {
+            return Ok(reply);
+        }
         if found == Found::Unknown && self.participants.change(&mut self.books, Moment::Scanned(&data)).await? {
             let line = self.books.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
             return Ok(self.dialogue.added(&self.books, line));
         }
         match goods::meant(&self.dialogue.answers, found, quantity, &data) {
-            Ok((item, line)) => self.offer(Some(item), line, UnitCode::parse(&data)).await,
+            Ok((item, mut line)) => {
+                self.books.read_code(&item, &mut line, &data).await?;
+                self.offer(Some(item), line, UnitCode::parse(&data)).await
+            }
             Err(TillError::Refused { code, text, facts }) => {
                 let rejected = Record::InputRejected { data, code: code.clone() };
                 self.books.commit(Changes::of(vec![rejected])).await?;
@@ -70,7 +83,7 @@ impl Till {
             // A label belongs to one pack.
             return Err(refused(Refusal::LabelQuantity));
         }
-        let item = self.books.catalogue.by_code(&last.code).await.map_err(not_read)?;
+        let item = self.books.goods().by_code(&last.code).await.map_err(not_read)?;
         if last.source == LineSource::OpenPrice {
             // Repeat the entered price, without the traits that belong to that one piece.
             let traits = LineTraits { mark: None, deposit_of: None, load: None, ..last.traits };
@@ -116,13 +129,14 @@ impl Till {
             // The commit would refuse it too, but only after the cashier was asked for an age or a supervisor.
             books.require_vat_rate(&line.code, &line.name, line.vat_rate).await?;
         }
-        let Ready { line, mut answers, permitted } = match &item {
+        let Ready { mut line, mut answers, permitted } = match &item {
             Some(item) => goods::ready(books, &dialogue.answers, item, line, unit).await?,
             None => {
                 let permitted = goods::permit_price(books, None, line.price).await?;
                 Ready { line, answers: Vec::new(), permitted }
             }
         };
+        books.note_facts(&mut line).await?;
         answers.extend(participants.claim(books, &line, books.next_kind()).await?);
         if let Some(mark) = &line.traits.mark {
             devices.check_mark(books, &mark.code).await?;
@@ -144,7 +158,7 @@ impl Till {
 
 /// What `data` means. If it means several items, asks which until the answer names one of them.
 pub(crate) async fn identify(books: &Books, answers: &Answers, data: &str) -> Result<Found, TillError> {
-    let found = books.catalogue.find(data).await.map_err(not_read)?;
+    let found = books.goods().find(data).await.map_err(not_read)?;
     if let Some(chosen) = answers.item.as_ref().and_then(|code| found.of_item(code)) {
         return Ok(chosen.clone());
     }
@@ -158,18 +172,20 @@ pub(crate) async fn identify(books: &Books, answers: &Answers, data: &str) -> Re
 pub(crate) async fn check_price(books: &Books, answers: &Answers, data: String) -> Result<TillReply, TillError> {
     books.signed_on()?;
     let found = identify(books, answers, &data).await?;
-    let Some(item) = goods::shown(&found) else { return Err(goods::not_one_item(found, &data)) };
+    let Some(mut item) = goods::shown(&found) else { return Err(goods::not_one_item(found, &data)) };
+    let pack = books.goods().pack(&item.code, &spellings(data.trim())).await.map_err(not_read)?;
+    item.price = pack.map_or(item.price, |(_, price)| price.into());
     Ok(TillReply { item: Some(Box::new(item)), ..TillReply::default() })
 }
 
 async fn chosen(books: &Books, choice: ItemChoice) -> Result<(ItemCode, Option<Item>), TillError> {
     match choice {
         ItemChoice::Code(code) => {
-            let item = books.catalogue.by_code(&code).await.map_err(not_read)?;
+            let item = books.goods().by_code(&code).await.map_err(not_read)?;
             Ok((code, item))
         }
         ItemChoice::Name(name) => {
-            let items = books.catalogue.by_name(&name, NAMES_MAX).await.map_err(not_read)?;
+            let items = books.goods().by_name(&name, NAMES_MAX).await.map_err(not_read)?;
             // Nobody can see or type the difference between kinds of spaces.
             let is_verbatim = items.iter().any(|item| item.name == name);
             let mut exact = items.into_iter().filter(|item| {

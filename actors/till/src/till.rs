@@ -21,6 +21,7 @@ use crate::counter::light::FiscalLight;
 use crate::dialogue::Dialogue;
 use crate::licence::Licensing;
 use crate::participants::{Participants, TellEnds};
+use crate::promoting::Promoting;
 use crate::recovery::Comparison;
 use crate::settings::{TillPorts, TillSettings, ViewSender};
 use crate::store;
@@ -58,6 +59,7 @@ pub struct Till {
     pub(crate) dialogue: Dialogue,
     pub(crate) accounts: Accounts,
     pub(crate) participants: Participants,
+    pub(crate) promoting: Promoting,
     pub(crate) comparison: Comparison,
     pub(crate) training: Training,
     pub(crate) licensing: Licensing,
@@ -100,6 +102,7 @@ impl Till {
             dialogue: Dialogue::default(),
             accounts: Accounts::default(),
             participants: Participants::new(&ports.participants),
+            promoting: Promoting::default(),
             comparison: Comparison::new(ports.compared),
             training: Training::new(ports.counter.training),
             licensing: Licensing::new(ports.licence),
@@ -165,6 +168,7 @@ impl Handle<FinishBegun> for Till {
         if let Err(error) = self.participants.lines_changed(&mut self.books).await {
             tracing::warn!(%error, "a participant failed to process the open receipt");
         }
+        self.promote().await;
         self.show();
     }
 }
@@ -189,6 +193,7 @@ impl Handle<LookAtAccounts> for Till {
 impl Handle<CustomerAnswered> for Till {
     async fn handle(&mut self, answered: CustomerAnswered, _: &Scope<Till>) {
         if self.accounts.customer_answered(&mut self.books, answered).await {
+            self.promote().await;
             self.show();
         }
     }
@@ -220,6 +225,8 @@ impl Handle<TillCommand> for Till {
         let receipt = self.books.uid();
         let done = self.execute(command).await;
         self.show();
+        self.books.ask_store_time(scope);
+        Box::pin(self.books.report_wrong_clock()).await;
         if self.books.uid() != receipt {
             self.participants.receipt_ended(scope);
         }

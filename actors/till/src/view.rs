@@ -105,6 +105,8 @@ impl Till {
             approval: dialogue.approval().cloned().map(Box::new),
             unsettled: desk.unsettled.as_ref().map(|unsettled| unsettled.payment.clone()),
             returns_only: desk.returns_only,
+            promotions: self.promotion_names(),
+            due_by_tender: self.due_by_tender(),
         }
     }
 }

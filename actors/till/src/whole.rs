@@ -80,7 +80,7 @@ impl Till {
         goods: Goods,
         mut tenders: Vec<Tender>,
     ) -> Result<TillReply, TillError> {
-        let Till { books, devices, .. } = self;
+        let books = &self.books;
         if books.receipt().is_some() {
             return Err(refused(Refusal::ReceiptOpen));
         }
@@ -91,6 +91,9 @@ impl Till {
         if let Some(number) = customer {
             draft.decide(&Input::Customer { number }).map_err(refused)?;
         }
+        let first = tenders.first().map(|tender| tender.kind);
+        self.promote_whole(&mut draft, first.filter(|kind| tenders.iter().all(|tender| tender.kind == *kind)))?;
+        let Till { books, devices, .. } = self;
         let settles = sale.as_ref().map(|found| settles(books, &draft.receipt, found, None).movements);
         let settles = settles.unwrap_or_default();
         let permitted = permit_given_by(books, &draft.receipt, &settles).await?;
@@ -157,12 +160,14 @@ async fn whole_lines(books: &Books, lines: Vec<WholeLine>) -> Result<Vec<NewLine
     let mut made = Vec::with_capacity(lines.len());
     for line in lines {
         let complete = line.price.is_some() && line.name.is_some() && line.vat.is_some();
-        let item = if complete { None } else { books.catalogue.by_code(&line.code).await.map_err(not_read)? };
+        let item = if complete { None } else { books.goods().by_code(&line.code).await.map_err(not_read)? };
         if item.as_ref().is_some_and(|item| item.gift_card) {
             // A whole receipt has no field for the gift card's number.
             return Err(refused(Refusal::NoGiftCard));
         }
-        made.push(goods::line(books, line, item)?);
+        let mut line = goods::line(books, line, item)?;
+        books.note_facts(&mut line).await?;
+        made.push(line);
     }
     Ok(made)
 }

@@ -2,6 +2,7 @@
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::journal::Head;
+use domain::promotion::{Occasion, Report};
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::account::Movement;
 use domain::receipt::off::parts_of;
@@ -78,6 +79,7 @@ pub(crate) fn line(line: &Line) -> v1::ReceiptLine {
         off: line.off().to_vec(),
         load: line.traits.load.is_some(),
         ticket: line.traits.ticket.clone(),
+        facts: line.traits.facts.clone(),
     }
 }
 
@@ -145,7 +147,16 @@ pub(crate) fn receipt(
         recalled: opening.recalled,
         accounts: Vec::new(),
         points: None,
+        promotions: unpaid_report(receipt),
+        price_version: Some(opening.price_version).filter(|version| *version > 0),
     }
+}
+
+/// The report of a receipt that ends unpaid: it has earned no coupon, and a parked one needs its codes again.
+fn unpaid_report(receipt: &Receipt) -> Option<Box<Report>> {
+    let occasion = Occasion { codes: receipt.codes().to_vec(), ..Occasion::default() };
+    (receipt.report().is_some() || !occasion.codes.is_empty())
+        .then(|| Box::new(Report { occasion, ..Report::default() }))
 }
 
 /// The lines of a sale, with the quantity already returned of each.

@@ -5,6 +5,7 @@ use std::time::Duration;
 use domain::claims::{Claim, ClaimKind};
 use domain::ids::ReceiptId;
 use domain::money::Money;
+use domain::promotion::Article;
 use domain::receipt::off::parts_of;
 use domain::receipt::{Event, LineSource, LineTraits, NewLine, Receipt, ReceiptKind};
 use futures_util::FutureExt;
@@ -36,8 +37,7 @@ fn refused(code: &str, text: String) -> TillError {
 }
 
 fn line(row: &BillRow) -> NewLine {
-    // A second discount would replace the check's own.
-    let no_discount = !row.is_discountable || row.discount.is_positive();
+    let Article { is_discountable, facts, .. } = bill::article((0, row));
     NewLine {
         code: row.code.clone(),
         name: row.name.clone(),
@@ -49,7 +49,12 @@ fn line(row: &BillRow) -> NewLine {
         vat: Some(row.vat),
         source: LineSource::Ordered,
         of_line: None,
-        traits: LineTraits { no_discount, group: row.section.clone(), ..LineTraits::default() },
+        traits: LineTraits {
+            no_discount: !is_discountable,
+            group: row.section.clone(),
+            facts,
+            ..LineTraits::default()
+        },
     }
 }
 
@@ -66,7 +71,7 @@ impl Checks {
             return Err(refused(refusal.code(), refusal.to_string()));
         }
         let (check, part) = self.told(self.desk.reference().ask(ClaimCheck { check, receipt: books.uid() }).await)?;
-        let rows = bill::parts(&check, &restaurant::words(self.language)).swap_remove(part);
+        let rows = bill::parts(&check, &restaurant::words(self.language), books.has_promotions()).swap_remove(part);
         let mut records = books.adding(rows.iter().map(line).collect())?;
         let claim = Claim { kind: ClaimKind::Check, key: check.id.to_string(), amount: Some(bill::total(&rows)) };
         records.push(Record::Receipt(Event::Claimed { claim }));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use domain::ids::StoreId;
+use domain::ids::{StoreId, TillId};
 use messages::v1::licence::Product;
 use program::feature::Feature;
 use program::settings::Sections;
@@ -16,6 +16,8 @@ use crate::tree::Ground;
 pub struct ChainOptions {
     pub data: PathBuf,
     pub clock: Clock,
+    /// Tills whose clock is not their store's.
+    pub till_clocks: BTreeMap<TillId, Clock>,
     /// The link address of an external head office and the stores' token there; without it one is started here.
     pub hq: Option<(String, String)>,
     /// Where the head office started here serves its pages and its link; port 0 picks a free port.
@@ -47,6 +49,7 @@ impl ChainOptions {
         ChainOptions {
             data,
             clock,
+            till_clocks: BTreeMap::new(),
             hq: None,
             hq_listen: "127.0.0.1:0".to_owned(),
             token: "chain".to_owned(),

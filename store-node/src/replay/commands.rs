@@ -95,6 +95,7 @@ impl Runner {
             }
             Act::Decline {} => TillCommand::Decline,
             Act::Weigh { data, tare } => TillCommand::Weigh { data: data.clone(), tare: *tare },
+            Act::Explain {} => TillCommand::Explain,
             Act::Repeat {} => TillCommand::RepeatLast,
             Act::PriceCheck { data } => TillCommand::CheckPrice { data: data.clone() },
             Act::Discount { line, percent, amount, reason } => {

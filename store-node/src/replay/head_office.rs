@@ -1,7 +1,9 @@
-//! Operations of a script that the head office performs: catalogue, staff, settings, customers.
+//! Operations of a script that the head office performs: catalogue, promotions, staff, settings, customers.
 
 use domain::item::{FIELDS, Item};
 use domain::money::Money;
+use domain::promotion::Promotion;
+use promotions::book::State;
 use serde::Deserialize;
 use serde::de::Error as _;
 use serde_json::{Map, Value};
@@ -111,9 +113,24 @@ impl Runner {
                     Err(error) => Err(Failure::Node(error)),
                 }
             }
+            Act::Promotion(_) | Act::Prices(_) | Act::Groups(_) | Act::EndPromotion { .. } => self.publish(act).await,
             _ => return None,
         };
         Some(done.map(|()| Map::new()))
+    }
+
+    async fn publish(&mut self, act: &Act) -> Result<(), Failure> {
+        const WHO: &str = "script";
+        self.catalogue_changed = true;
+        let book = self.chain().hq()?.promotions();
+        let done = match act {
+            Act::Promotion(promotion) => book.put(WHO, Promotion::clone(promotion), State::Published).await.map(drop),
+            Act::Prices(document) => book.put(WHO, document.clone(), State::Published).await.map(drop),
+            Act::Groups(groups) => book.put_groups(WHO, groups).await,
+            Act::EndPromotion { number, until } => book.end::<Promotion>(WHO, *number, *until).await,
+            _ => Ok(()),
+        };
+        done.map_err(|error| refuse("bad_promotion", error.sentence()))
     }
 
     async fn item(&mut self, ItemAct { item, deleted, is_priced }: &ItemAct) -> Result<(), Failure> {

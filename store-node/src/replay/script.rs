@@ -8,6 +8,8 @@ use std::path::{Path, PathBuf};
 use chrono::{DateTime, Duration, FixedOffset, NaiveDateTime};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
+use domain::prices::PriceDocument;
+use domain::promotion::{Groups, Promotion};
 use domain::quantity::Quantity;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
@@ -54,6 +56,15 @@ pub struct Operation {
 pub enum Act {
     Item(ItemAct),
     Account(AccountAct),
+    /// Its `id` is the promotion's number, not a name for the result.
+    Promotion(Box<Promotion>),
+    Prices(PriceDocument),
+    Groups(Groups),
+    EndPromotion {
+        number: u32,
+        until: Option<NaiveDateTime>,
+    },
+    Explain {},
     BarcodeRule {
         prefix: String,
         length: usize,
@@ -307,9 +318,6 @@ fn one() -> Quantity {
     Quantity::ONE
 }
 
-/// Operations of the format for parts of the product that do not exist yet.
-const NOT_YET: [&str; 1] = ["promotion"];
-
 /// Reads a script line by line; each line inherits place and time from the previous one.
 #[derive(Debug)]
 pub struct Reader<R> {
@@ -337,9 +345,6 @@ impl<R: BufRead> Reader<R> {
             Some(Value::String(name)) => name.clone(),
             _ => return Err(self.refuse("the field \"do\" is missing")),
         };
-        if NOT_YET.contains(&name.as_str()) {
-            return Err(self.refuse(format!("the operation \"{name}\" is not available in this version")));
-        }
         if let Some(store) = self.field::<StoreId>(&mut fields, "store")? {
             if self.store.as_ref() != Some(&store) {
                 self.till = Some(TillId(1));
@@ -352,7 +357,9 @@ impl<R: BufRead> Reader<R> {
         let at = self.field::<String>(&mut fields, "at")?;
         let at = self.time(at)?;
         self.at = Some(at);
-        let id = self.field::<String>(&mut fields, "id")?;
+        let is_numbered =
+            fields.get("id").is_some_and(Value::is_number) && ["promotion", "prices"].contains(&name.as_str());
+        let id = if is_numbered { None } else { self.field::<String>(&mut fields, "id")? };
         let expect = self.field::<Map<String, Value>>(&mut fields, "expect")?.unwrap_or_default();
         let approver = self.field::<OperatorNumber>(&mut fields, "approver")?;
         let approver_pin = self.field::<String>(&mut fields, "approver_pin")?;
@@ -403,6 +410,10 @@ impl Operation {
             self.act,
             Act::Item(_)
                 | Act::Account(_)
+                | Act::Promotion(_)
+                | Act::Prices(_)
+                | Act::Groups(_)
+                | Act::EndPromotion { .. }
                 | Act::BarcodeRule { .. }
                 | Act::Operator { .. }
                 | Act::Settings { .. }

@@ -15,6 +15,8 @@ pub enum Act {
     Clear,
     Search,
     CheckPrice,
+    /// Which promotions the lines got, and why not others.
+    Explain,
     Customer,
     Discount,
     /// The typed percentage off the whole receipt, without a form.
@@ -122,6 +124,7 @@ pub const ALL: &[Known] = &[
     known(Act::Park, "park", Sale, &["F7"], &["SU", "RC", "ОТЛ", "ВІД"], "key-park"),
     known(Act::Return, "return", Sale, &["F8"], &["RF", "ВЗ", "ПВ"], "key-return"),
     known(Act::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
+    known(Act::Explain, "explain", Both, &["Ctrl+E"], &["WHY", "ПОЧЕМУ", "ЧОМУ"], "key-explain"),
     known(Act::CorrectTender, "correct_tender", Sale, &["Ctrl+T"], &[], "key-correct"),
     known(Act::QuickKeys, "quick_keys", Sale, &["Ins"], &["QK", "БК", "ШК"], "key-quick"),
     known(Act::Pay(TenderKind::Cash), "cash", Payment, &["+", "F12"], &["CA", "НАЛ", "ГОТ"], "key-cash"),

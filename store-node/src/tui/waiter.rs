@@ -261,9 +261,18 @@ impl Waiter {
             }
             (Command::PreBill { check, .. }, ..) => {
                 let (order, check) = view.floor.check(*check)?;
-                let slip = bill::pre_bill(&order.head, check, &restaurant::words(self.language));
+                let words = restaurant::words(self.language);
+                let (slip, rows) = (bill::pre_bill(&order.head, check, &words), bill::parts(check, &words, true));
                 self.tell("done-pre-bill");
-                return Some(Effect::Print(TillCommand::PrintSlip(slip)));
+                return Some(Effect::Print(match &rows[..] {
+                    [rows] => {
+                        let (articles, label) =
+                            ((1..).zip(rows).map(bill::article).collect(), words.say("bill-promoted"));
+                        let language = self.language.code().to_owned();
+                        TillCommand::PrintBill { slip, articles, total: bill::total(rows), label, language }
+                    }
+                    _ => TillCommand::PrintSlip(slip),
+                }));
             }
             (Command::Close { .. }, ..) => {}
             _ => self.tell("done-done"),

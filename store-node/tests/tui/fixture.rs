@@ -58,6 +58,7 @@ pub(crate) fn line(number: u32, name: &str, of: &str, price: &str) -> ReceiptLin
         off: Vec::new(),
         load: false,
         ticket: None,
+        facts: Default::default(),
     }
 }
 
@@ -103,6 +104,8 @@ pub(crate) fn empty() -> TillView {
         unsettled: None,
         licence: None,
         returns_only: false,
+        promotions: Vec::new(),
+        due_by_tender: Vec::new(),
     }
 }
 
@@ -160,6 +163,8 @@ pub(crate) fn closed(view: &TillView, given: &str) -> Receipt {
         recalled: None,
         accounts: Vec::new(),
         points: None,
+        promotions: None,
+        price_version: None,
     }
 }
 

@@ -133,6 +133,7 @@ pub(crate) fn receipt(store: &str, number: u64) -> Receipt {
                 off: Vec::new(),
                 load: false,
                 ticket: None,
+                facts: Default::default(),
             }
         })
         .collect();
@@ -151,7 +152,7 @@ pub(crate) fn receipt(store: &str, number: u64) -> Receipt {
         store: StoreId::new(store).expect("a code"),
         till: TillId(1),
         sequence: number,
-        shift: 1,
+        shift: u32::try_from(seconds / 86_400 - 20_415).expect("one for each day"),
         business_day: at.date_naive(),
         kind: ReceiptKind::Sale,
         at,
@@ -173,6 +174,8 @@ pub(crate) fn receipt(store: &str, number: u64) -> Receipt {
         recalled: None,
         accounts: Vec::new(),
         points: None,
+        promotions: None,
+        price_version: None,
     }
 }
 

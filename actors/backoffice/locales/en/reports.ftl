@@ -83,6 +83,7 @@ word-old-label = Old label
 word-receipt-missing = Receipt missing
 word-tender-corrected = Payment corrected
 word-vat-rate-missing = VAT rate missing on the fiscal device
+word-clock-wrong = Wrong clock at the till
 
 ## What it was about
 word-age = Age

@@ -108,6 +108,7 @@ incidents-none = No incidents.
 word-returned-more-than-sold = More returned than sold
 word-parked-recalled-twice = Parked receipt recalled twice
 word-mark-sold-twice = Marked unit sold twice
+word-promotion-overused = Coupon or promotion used past its limit
 word-dataset-mended = Data repaired on a node
 word-dataset-went-back = This database was restored from a backup
 parked-title = Parked documents

@@ -83,6 +83,7 @@ word-old-label = Старый ценник на товаре
 word-receipt-missing = Чек есть только в регистраторе
 word-tender-corrected = Исправлена оплата
 word-vat-rate-missing = В ККТ нет ставки НДС
+word-clock-wrong = Неверные часы кассы
 
 ## К чему это относится
 word-age = Возраст покупателя

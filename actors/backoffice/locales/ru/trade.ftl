@@ -113,6 +113,7 @@ incidents-none = Происшествий нет.
 word-returned-more-than-sold = Возвращено больше, чем продано
 word-parked-recalled-twice = Отложенный чек поднят дважды
 word-mark-sold-twice = Маркированный товар продан дважды
+word-promotion-overused = Купон или акция использованы сверх лимита
 word-dataset-mended = Данные узла исправлены
 word-dataset-went-back = Эта база данных восстановлена из старой копии
 parked-title = Отложенные документы

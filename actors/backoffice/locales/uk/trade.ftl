@@ -113,6 +113,7 @@ incidents-none = Подій немає.
 word-returned-more-than-sold = Повернуто більше, ніж продано
 word-parked-recalled-twice = Відкладений чек піднято двічі
 word-mark-sold-twice = Маркований товар продано двічі
+word-promotion-overused = Купон або акцію використано понад ліміт
 word-dataset-mended = Дані вузла виправлено
 word-dataset-went-back = Цю базу даних відновлено зі старої копії
 parked-title = Відкладені документи

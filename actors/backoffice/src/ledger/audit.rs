@@ -7,7 +7,7 @@ use migrations::entity::{audit, shift};
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
 use uuid::Uuid;
 
-use super::incident::{self, VAT_RATE_MISSING};
+use super::incident::{self, CLOCK_WRONG, VAT_RATE_MISSING};
 
 pub(super) async fn noted(
     transaction: &DatabaseTransaction,
@@ -19,12 +19,27 @@ pub(super) async fn noted(
     }
     let (store, till, number) = (noted.store.to_string(), i64::from(noted.till.0), i64::from(noted.shift));
     let shift = shift::Entity::find_by_id((store.clone(), till, number)).one(transaction).await?;
-    if noted.kind == AuditKind::VatRateMissing {
-        let (item, rate, at_ms) = (&noted.subject, &noted.reason, noted.at.timestamp_millis());
-        let text = format!("Till {till} cannot sell item {item}: its fiscal device has no VAT rate {rate}");
-        let about = format!("{store}/{till}/{number} {item} {rate}");
-        let row = incident::row(VAT_RATE_MISSING, Uuid::nil(), (store.clone(), till), at_ms, &about, text);
-        incident::write(transaction, row.into()).await?;
+    let (subject, reason) = (&noted.subject, &noted.reason);
+    let alarm = match noted.kind {
+        AuditKind::VatRateMissing => Some((
+            VAT_RATE_MISSING,
+            format!("Till {till} cannot sell item {subject}: its fiscal device has no VAT rate {reason}"),
+        )),
+        AuditKind::ClockWrong => Some((
+            CLOCK_WRONG,
+            format!(
+                "The clock of till {till} is off by {subject} min. Prices and promotions follow the store's: set it right."
+            ),
+        )),
+        _ => None,
+    };
+    if let Some((kind, text)) = alarm {
+        let (about, at_ms) = (format!("{store}/{till}/{number} {subject} {reason}"), noted.at.timestamp_millis());
+        incident::write(
+            transaction,
+            incident::row(kind, Uuid::nil(), (store.clone(), till), at_ms, &about, text).into(),
+        )
+        .await?;
     }
     let row = audit::ActiveModel {
         document: Set(document),

@@ -8,6 +8,7 @@ use crate::bulk::{self, Shape};
 pub(crate) const RETURNED_MORE_THAN_SOLD: &str = "returned_more_than_sold";
 pub(crate) const PARKED_RECALLED_TWICE: &str = "parked_recalled_twice";
 pub(crate) const MARK_SOLD_TWICE: &str = "mark_sold_twice";
+pub(crate) const CLOCK_WRONG: &str = "clock_wrong";
 pub(crate) const VAT_RATE_MISSING: &str = "vat_rate_missing";
 
 /// An incident's row. The id is derived from the kind, subject and receipt, which makes the insert idempotent. Store,

@@ -106,6 +106,7 @@ limits-cash-movement-max = Cash in, cash out and float
 section-sale = Sale rules
 section-sale-about = Parked receipts, marked goods, returns.
 sale-parked-keep-prices = A recalled receipt keeps the prices it was parked with
+sale-returns-reprice = A partial return withholds promotions that the remaining goods do not earn
 sale-marks-unchecked-hours-max = Hours for which marked goods are sold unchecked
 sale-marks-unchecked-hours-max-help = Counted from the last code that the store checked for the till.
 sale-return-days-max = Days in which a sale can be returned

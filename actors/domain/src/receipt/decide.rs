@@ -10,6 +10,7 @@ use super::{
 };
 use crate::claims::{Claim, ClaimKind};
 use crate::money::{Money, Price};
+use crate::promotion::Share;
 use crate::quantity::Quantity;
 use crate::refusal::Refusal;
 use crate::rounding::{self, CashRounding};
@@ -37,6 +38,10 @@ pub enum Input {
         price: Money,
         reason: String,
     },
+    /// All that promotions take off, sorted by line.
+    Promote(Vec<Share>),
+    /// A coupon or a promo code that the till has recognised.
+    ShowCode(String),
     Customer {
         number: String,
     },
@@ -132,6 +137,8 @@ impl Receipt {
             Input::Void { line, quantity } => self.decide_void(*line, *quantity),
             Input::Discount(discount) => self.decide_discount(discount),
             Input::ChangePrice { line, price, reason } => self.decide_price(*line, *price, reason),
+            Input::Promote(shares) => self.decide_promotions(shares),
+            Input::ShowCode(code) => self.decide_code(code),
             Input::Customer { .. } if self.burn.is_some() => Err(Refusal::PointsBurned),
             Input::Known(known) => {
                 self.only_if(takes_money && self.customer.is_some(), || Event::CustomerKnown(known.clone()))

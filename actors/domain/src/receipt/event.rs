@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 use super::Approval;
 use super::account::{AccountAsked, Burn, KnownCustomer, Load, Movement};
 use super::off::{Off, OffBy};
+use super::promoted::PromotedLine;
 use crate::claims::{Claim, ClaimKind};
 use crate::fiscal_code::FiscalCode;
 use crate::hours::Hours;
 use crate::ids::{ItemCode, OperatorNumber, ReceiptId};
 use crate::money::{Money, Price};
+use crate::promotion::{LineFacts, Report};
 use crate::quantity::{Quantity, Unit};
 use crate::vat::VatRate;
 use crate::word::word_of;
@@ -128,7 +130,7 @@ impl Line {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LineTraits {
-    /// No manual discount may touch it.
+    /// No promotion and no manual discount may touch it.
     pub no_discount: bool,
     /// Hours in which it may not be paid for.
     pub no_sale: Option<Hours>,
@@ -151,6 +153,8 @@ pub struct LineTraits {
     /// The id of the ticket that the line sells or refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ticket: Option<String>,
+    #[serde(skip_serializing_if = "LineFacts::are_none")]
+    pub facts: LineFacts,
 }
 
 impl LineTraits {
@@ -295,6 +299,9 @@ pub struct Opening {
     /// The parked receipt that this one continues.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recalled: Option<ReceiptId>,
+    /// The version of the price documents that it keeps; 0 if there are none.
+    #[serde(default)]
+    pub price_version: u64,
 }
 
 /// The fiscal device's proof of registration.
@@ -345,6 +352,16 @@ pub enum Event {
     Repriced {
         lines: Vec<Priced>,
     },
+    /// Promotions changed what these lines cost.
+    Promoted {
+        lines: Vec<PromotedLine>,
+    },
+    /// A coupon or a promo code.
+    CodeShown {
+        code: String,
+    },
+    /// What became of each promotion. Replaces any earlier report.
+    Explained(Box<Report>),
     PriceChanged {
         line: u32,
         price: Money,

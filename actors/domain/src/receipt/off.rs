@@ -10,6 +10,8 @@ use crate::money::Money;
 pub enum OffBy {
     /// Burned points, in money.
     Points,
+    /// By its id.
+    Promotion(u32),
     /// A discount that a cashier gave.
     Hand,
     /// Rounding to whole cash; below zero if the customer pays more.

@@ -1,7 +1,7 @@
 //! What manual discounts and cash rounding do to the lines of a receipt. The lines always add up to the total of the
 //! receipt.
 //!
-//! A line's regular amount is what it costs plus its discount. Discounts apply one after another, each to what the
+//! A line's regular amount is what it costs plus its discount. Discounts apply after promotions, each to what the
 //! previous ones left; a discount of the whole receipt is spread over its lines by largest remainder.
 
 use rust_decimal::Decimal;
@@ -11,7 +11,7 @@ use crate::allocation;
 use crate::money::Money;
 use crate::rounding;
 
-/// Whether manual discounts apply to the line.
+/// Whether promotions and manual discounts apply to the line.
 pub(super) fn is_discountable(line: &Line) -> bool {
     !line.voided && !line.traits.no_discount && line.traits.deposit_of.is_none() && line.source != LineSource::Returned
 }
@@ -36,7 +36,7 @@ pub(super) fn left_of(number: u32, lines: &[Line], discounts: &[Discount]) -> Mo
 
 /// What each of `open` costs after `discounts`, one after another.
 fn nets<'a>(open: &[&Line], discounts: impl Iterator<Item = &'a Discount>) -> Vec<Money> {
-    let mut net: Vec<Money> = open.iter().map(|line| line.amount + line.discount).collect();
+    let mut net: Vec<Money> = open.iter().map(|line| line.after_promotions()).collect();
     for discount in discounts {
         let touched: Vec<usize> =
             (0..open.len()).filter(|&index| discount.line.is_none_or(|line| line == open[index].number)).collect();
@@ -93,6 +93,6 @@ pub(super) fn round(lines: &[Line], by: Money) -> Vec<Priced> {
         .collect()
 }
 
-fn priced(line: &Line, discount: Money, amount: Money) -> Priced {
+pub(super) fn priced(line: &Line, discount: Money, amount: Money) -> Priced {
     Priced { line: line.number, discount, amount, vat: line.vat_rate.contained_in(amount) }
 }

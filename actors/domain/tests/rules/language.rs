@@ -37,6 +37,7 @@ pub(crate) fn opening(kind: ReceiptKind, vat_rounding: VatRounding) -> Opening {
         of_fiscal: None,
         price_vat: domain::receipt::PriceVat::Included,
         recalled: None,
+        price_version: 0,
     }
 }
 

@@ -79,6 +79,7 @@ fn tender_types(kind: TenderKind) -> &'static [&'static str] {
 fn method_code(by: OffBy) -> &'static str {
     match by {
         OffBy::Points => "RewardProgram",
+        OffBy::Promotion(_) => "Promotion",
         OffBy::Hand => "GeneralDiscount",
         OffBy::Rounding => "os:Rounding",
     }

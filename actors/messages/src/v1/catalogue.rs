@@ -7,6 +7,7 @@ pub use domain::item::{Item, PastPrice};
 pub use domain::quantity::Unit;
 use serde::{Deserialize, Serialize};
 
+use super::promotions::{PRICES, PROMOTIONS};
 use super::settings::TILL_SETTINGS;
 
 /// Names of datasets on the wire. The key of an [`Item`] is its code.
@@ -14,7 +15,7 @@ pub const ITEMS: &str = "items";
 pub const BARCODE_RULES: &str = "barcode_rules";
 pub const OPERATORS: &str = "operators";
 /// All of them, in the order in which a node asks for them: people before rules before goods.
-pub const DATASETS: [&str; 4] = [OPERATORS, TILL_SETTINGS, BARCODE_RULES, ITEMS];
+pub const DATASETS: [&str; 6] = [OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS];
 
 /// An in-store barcode rule (dataset [`BARCODE_RULES`], key = prefix and length). Positions count from 0.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

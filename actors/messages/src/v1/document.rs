@@ -129,6 +129,8 @@ pub enum AuditKind {
     VatRateMissing,
     /// A sale was returned in order to be paid another way. Subject: its number; reason: "cash → card".
     TenderCorrected,
+    /// The till's clock differs from its store's. Subject: by how many minutes it is ahead.
+    ClockWrong,
 }
 
 /// Something that a loss-prevention report lists.

@@ -4,6 +4,7 @@ use chrono::{DateTime, FixedOffset, NaiveDate};
 pub use domain::fiscal_code::FiscalCode;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
 use domain::money::{Money, Price};
+use domain::promotion::{LineFacts, Report};
 use domain::quantity::{Quantity, Unit};
 pub use domain::receipt::Sign as Fiscal;
 use domain::receipt::off::Off;
@@ -68,6 +69,12 @@ pub struct Receipt {
     /// What it did to the customer's points.
     #[serde(default)]
     pub points: Option<Box<ReceiptPoints>>,
+    /// Why it got its promotions and no others. What they took off is in the lines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub promotions: Option<Box<Report>>,
+    /// The version of the price documents by which it was priced, if there were any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price_version: Option<u64>,
 }
 
 /// The points of a receipt. On a return, `earned` is what was clawed back and `burned` what was given back.
@@ -173,6 +180,8 @@ pub struct ReceiptLine {
     /// The id of the ticket that the line sells or refunds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ticket: Option<String>,
+    #[serde(default, skip_serializing_if = "LineFacts::are_none")]
+    pub facts: LineFacts,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

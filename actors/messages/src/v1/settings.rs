@@ -180,11 +180,19 @@ pub struct SaleRules {
     pub marks_unchecked_hours_max: u32,
     /// Days after which a sale cannot be returned; zero: no limit.
     pub return_days_max: u32,
+    /// A partial return withholds the promotions that the goods which are kept would not have got alone.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub returns_reprice: bool,
 }
 
 impl Default for SaleRules {
     fn default() -> SaleRules {
-        SaleRules { parked_keep_prices: false, marks_unchecked_hours_max: 72, return_days_max: 0 }
+        SaleRules {
+            parked_keep_prices: false,
+            marks_unchecked_hours_max: 72,
+            return_days_max: 0,
+            returns_reprice: false,
+        }
     }
 }
 

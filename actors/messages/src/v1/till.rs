@@ -3,6 +3,7 @@
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
 use domain::money::{Money, Price};
+use domain::promotion::{Article, Considered};
 use domain::quantity::Quantity;
 use domain::reason::Reason;
 pub use domain::receipt::DiscountBy;
@@ -15,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::catalogue::Unit;
 use super::document::{CashKind, Pieces, ShiftTotals};
-use super::receipt::{FoundReceipt, Receipt, Tender};
+use super::receipt::{FoundReceipt, Receipt, ReceiptLine, Tender};
 use super::requests::ParkedReceipt;
 
 /// One thing a cashier does.
@@ -39,7 +40,8 @@ pub enum TillCommand {
         pin: String,
         float: Money,
     },
-    /// What the scanner read, or a code that was keyed: barcode, in-store barcode, item code or PLU.
+    /// What the scanner read, or a code that was keyed: barcode, in-store barcode, item code, PLU, coupon or promo
+    /// code.
     Scan {
         data: String,
         quantity: Option<Quantity>,
@@ -55,6 +57,8 @@ pub enum TillCommand {
     CheckPrice {
         data: String,
     },
+    /// Say what became of each promotion on the open receipt, or else on the last one. Changes nothing.
+    Explain,
     /// The answer to the pending command's prompt.
     Answer(Answer),
     /// A supervisor's approval of the pending command. `operator` may be the code of a badge, which needs no PIN.
@@ -218,8 +222,17 @@ pub enum TillCommand {
     },
     /// Succeed if the operator or a supervisor allows this: for what a product does outside of receipts.
     Permit(Asked),
-    /// Print a document that is not fiscal, such as a pre-bill.
+    /// Print a document that is not fiscal.
     PrintSlip(Slip),
+    /// The same for a bill of `total`, with what promotions will take off these articles and, after `label`, what is left.
+    PrintBill {
+        slip: Slip,
+        articles: Vec<Article>,
+        total: Money,
+        label: String,
+        /// Of the slip, so that all its amounts are written alike.
+        language: String,
+    },
     /// Turn training on or off. Nothing done in training is kept.
     Train {
         on: bool,
@@ -369,8 +382,18 @@ pub struct TillReply {
     pub receipts: Option<Vec<Receipt>>,
     /// What was debited from a customer account.
     pub taken: Option<Taken>,
+    /// The answer to `Explain`.
+    pub explained: Option<Box<Explained>>,
+    /// The name of the promotion whose coupon or code was accepted.
+    pub promotion: Option<String>,
     /// Notes for the cashier, such as a price that changed while the receipt was parked.
     pub notes: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Explained {
+    pub lines: Vec<ReceiptLine>,
+    pub considered: Vec<Considered>,
 }
 
 /// An account's approval, as the cashier sees it.

@@ -91,6 +91,12 @@ pub struct TillView {
     /// The shift was opened without a licence to sell.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub returns_only: bool,
+    /// The names of the promotions on the open receipt, by their ids.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub promotions: Vec<(u32, String)>,
+    /// What is due if one tender pays it all, for those tenders that make it cheaper.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub due_by_tender: Vec<(TenderKind, Money)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -36,6 +36,7 @@ bill-service = Service charge { $percent } %
 bill-service-voluntary = The service charge is voluntary. Tell us if you would rather not pay it.
 bill-discount = Discount
 bill-total = TOTAL
+bill-promoted = To pay with promotions
 bill-part = Part { $number }
 
 ## What the kitchen has

@@ -36,6 +36,7 @@ bill-service = Сервисный сбор { $percent } %
 bill-service-voluntary = Сервисный сбор добровольный. Скажите, если не хотите его платить.
 bill-discount = Скидка
 bill-total = ИТОГО
+bill-promoted = К оплате с учётом акций
 bill-part = Часть { $number }
 
 ## What the kitchen has

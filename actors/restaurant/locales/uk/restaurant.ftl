@@ -36,6 +36,7 @@ bill-service = Сервісний збір { $percent } %
 bill-service-voluntary = Сервісний збір добровільний. Скажіть, якщо не бажаєте його сплачувати.
 bill-discount = Знижка
 bill-total = РАЗОМ
+bill-promoted = До сплати з урахуванням акцій
 bill-part = Частина { $number }
 
 ## What the kitchen has

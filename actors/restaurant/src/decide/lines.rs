@@ -1,5 +1,6 @@
 //! Adding lines and voiding them.
 
+use chrono::{DurationRound, TimeDelta};
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 
@@ -68,8 +69,9 @@ impl Draft<'_> {
         let discount_hundredths = if portion.is_discountable { to.terms.discount_hundredths } else { 0 };
         let (id, terms, order) =
             (LineId { origin: self.fact.id, piece: 0 }, Terms { discount_hundredths, ..to.terms }, to.head.id);
-        let line =
-            Line { id, portion, count, sent: 0, tickets: Vec::new(), seat, course, terms, sums: Sums::default() };
+        let (ordered, sums) =
+            (self.context.at.naive_local().duration_trunc(TimeDelta::minutes(1)).ok(), Sums::default());
+        let line = Line { id, portion, count, sent: 0, tickets: Vec::new(), seat, course, terms, sums, ordered };
         self.push(Event::Added { to, line: Box::new(line) });
         self.require_room(order)
     }

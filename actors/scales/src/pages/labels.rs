@@ -43,6 +43,7 @@ async fn items(page: &Labels, codes: &[ItemCode]) -> Result<Vec<Item>, Refusal> 
             items.push(from_body(&row.body).map_err(Refusal::failed)?);
         }
     }
+    items.iter_mut().for_each(|item| (page.put_price_on)(item));
     Ok(items)
 }
 

@@ -155,6 +155,11 @@ impl Accounts {
             .map(|answered| &answered.identified)
     }
 
+    /// The store has answered that the number is no customer's.
+    pub(crate) fn is_declined(&self, books: &Books) -> bool {
+        matches!(self.customer_known(books), Some(Identified::Declined(_)))
+    }
+
     pub(super) fn customer_here(&self, books: &Books) -> Option<&Customer> {
         match self.customer_known(books)? {
             Identified::Customer(customer) => Some(customer),

@@ -75,9 +75,9 @@ pub(super) fn distinct(all: impl IntoIterator<Item = Item>) -> Vec<Item> {
     items
 }
 
-/// The bodies of all sections of the settings, by key.
-pub(super) async fn settings<C: ConnectionTrait>(db: &C) -> Result<HashMap<String, Vec<u8>>, DbErr> {
-    let rows = db.query_all_raw(statement("SELECT key, body FROM till_setting", [])).await?;
+/// All bodies of a small table, by key.
+pub(super) async fn bodies<C: ConnectionTrait>(db: &C, table: &'static str) -> Result<HashMap<String, Vec<u8>>, DbErr> {
+    let rows = db.query_all_raw(statement(&format!("SELECT key, body FROM {table}"), [])).await?;
     rows.iter().map(|row| Ok((row.try_get_by_index(0)?, row.try_get_by_index(1)?))).collect()
 }
 
@@ -115,7 +115,7 @@ impl Catalogue {
             (name != wanted, !name.starts_with(&wanted), name)
         });
         items.truncate(limit);
-        Ok(items)
+        self.repriced(items).await
     }
 }
 
@@ -149,7 +149,7 @@ pub(super) async fn rules<C: ConnectionTrait>(db: &C) -> Result<InStoreRules, Db
     Ok(InStoreRules::new(rules))
 }
 
-fn body<T: DeserializeOwned>(row: &QueryResult, column: usize) -> Result<T, DbErr> {
+pub(super) fn body<T: DeserializeOwned>(row: &QueryResult, column: usize) -> Result<T, DbErr> {
     let bytes: Vec<u8> = row.try_get_by_index(column)?;
     from_body(&bytes).map_err(|error| DbErr::Custom(format!("a row of the catalogue is not readable: {error}")))
 }

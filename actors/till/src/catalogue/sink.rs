@@ -14,6 +14,7 @@ use futures_util::future::BoxFuture;
 use link::datasets::digest::{Buckets, Mended, Sums, repair};
 use link::datasets::{At, Change, DatasetSink, newest_of_each_key};
 use messages::v1::catalogue::{BARCODE_RULES, ITEMS, OPERATORS};
+use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::settings::TILL_SETTINGS;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Value};
 
@@ -109,6 +110,8 @@ impl CatalogueSink {
             ITEMS => self.shared.items_version.store(reached, Ordering::Release),
             BARCODE_RULES => self.shared.reload_rules().await?,
             TILL_SETTINGS => self.shared.reload_settings().await?,
+            PROMOTIONS => self.shared.reload_promotions().await?,
+            PRICES => self.shared.price_version.store(reached, Ordering::Release),
             _ => (),
         }
         Ok(())
@@ -129,6 +132,8 @@ fn table_of(dataset: &str) -> Result<Option<Bodies>, DbErr> {
         BARCODE_RULES => Ok(Some(Bodies { table: "barcode_rule", key: "key" })),
         OPERATORS => Ok(Some(Bodies { table: "operator", key: "number" })),
         TILL_SETTINGS => Ok(Some(Bodies { table: "till_setting", key: "key" })),
+        PROMOTIONS => Ok(Some(Bodies { table: "promotion", key: "key" })),
+        PRICES => Ok(Some(Bodies { table: "item_price", key: "key" })),
         other => Err(DbErr::Custom(format!("a till keeps no dataset \"{other}\""))),
     }
 }

@@ -7,6 +7,7 @@ use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use domain::tender::TenderKind;
 use messages::v1::document::{AuditKind, AuditNoted};
+use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
 use messages::v1::till::{Slip, TillError, TillReply};
 
@@ -39,6 +40,7 @@ impl Devices {
         let paper = Paper { copy: Some(copy), training: books.settings.training, operator: books.operator_name() };
         let document = receipt_text::receipt(&settings, &receipt, &paper);
         self.print(&document, &settings).await?;
+        self.print_coupons(books, &receipt).await?;
         let note = books.audit(AuditKind::Reprinted, receipt.sequence.to_string(), format!("copy {copy}"));
         let note = note.map(|note| AuditNoted { receipt: Some(receipt.uid), amount: Some(receipt.total), ..note });
         let printed = Changes::of(vec![Record::Reprinted { sequence: receipt.sequence, copy }]).noting(note);
@@ -64,15 +66,28 @@ impl Devices {
 
     /// Opens the drawer and prints, once the receipt is stored. A restart does not repeat this.
     pub(crate) async fn hand_over(&mut self, books: &Books, reply: &TillReply) {
-        let cash = |receipt: &messages::v1::receipt::Receipt| {
-            receipt.tenders.iter().any(|tender| tender.tender == TenderKind::Cash)
-        };
+        let cash = |receipt: &Receipt| receipt.tenders.iter().any(|tender| tender.tender == TenderKind::Cash);
         if reply.receipt.as_deref().is_some_and(cash)
             && let Err(error) = self.fiscal.open_drawer().await
         {
             tracing::warn!(till = %books.settings.till, %error, "the drawer did not open");
         }
         self.print_closed(books, reply).await;
+        if let Some(receipt) = &reply.receipt
+            && let Err(error) = self.print_coupons(books, receipt).await
+        {
+            tracing::warn!(till = %books.settings.till, %error, receipt = receipt.sequence, "a coupon was not printed");
+        }
+    }
+
+    /// Each on a slip of its own, which a copy of the receipt repeats: a coupon is taken once however many there are.
+    async fn print_coupons(&mut self, books: &Books, receipt: &Receipt) -> Result<(), TillError> {
+        let coupons = receipt.promotions.iter().flat_map(|report| &report.coupons).filter(|_| !books.settings.training);
+        for (name, code) in coupons {
+            let rows = [name, code].map(|text| (text.clone(), String::new())).into();
+            self.print_slip(books, Slip { rows, code: code.clone() }).await?;
+        }
+        Ok(())
     }
 
     /// Prints the receipt that has just closed if the settings ask for it, and always in training. A printer fault does

@@ -65,6 +65,7 @@ pub(super) fn line(number: u32, name: &str, quantity: i64, price: i64, discount:
         off: Vec::new(),
         load: false,
         ticket: None,
+        facts: Default::default(),
     }
 }
 
@@ -107,6 +108,8 @@ pub(super) fn receipt_of(kind: ReceiptKind, lines: Vec<ReceiptLine>) -> Receipt 
         reductions: Vec::new(),
         accounts: Vec::new(),
         points: None,
+        promotions: None,
+        price_version: None,
         lines,
     }
 }

@@ -56,7 +56,9 @@ fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &Texts) -> (Figu
     // The big figure is what leaves the drawer, and nothing else.
     let cash: Money = refunds.iter().filter(|paid| paid.tender == TenderKind::Cash).map(|paid| paid.amount).sum();
     let label = texts.say(if is_sale && cash.is_zero() { "change" } else { "cash-back" });
-    let mut notes = accounts(receipt, texts).into_iter();
+    let saved = (is_sale && receipt.promoted().is_positive()).then(|| pair(texts, "saves", receipt.discount));
+    let coupon = receipt.promotions.iter().any(|it| !it.coupons.is_empty()).then(|| texts.say("coupon-printed"));
+    let mut notes = saved.into_iter().chain(coupon).chain(accounts(receipt, texts));
     let [first, second, third, fourth] = std::array::from_fn(|_| notes.next().unwrap_or_default());
     (
         head,
@@ -97,9 +99,18 @@ fn last(screen: &Screen, view: &TillView, texts: &Texts) -> Figure {
         label: if state.is_empty() { label } else { format!("{label} ▸ {state}") },
         first: line.name.clone(),
         second: calculation(line, texts),
+        third: promotion_names(line, view, texts),
         amount: texts.money(line.amount),
         ..Figure::default()
     }
+}
+
+fn promotion_names(line: &ReceiptLine, view: &TillView, texts: &Texts) -> String {
+    let name = |(id, _)| {
+        let known = view.promotions.iter().find(|(own, _)| *own == id).map(|(_, name)| name.as_str());
+        promotions::explain::name_of(&promotions::words(texts.language()), id, known)
+    };
+    line.promotions().filter(|_| !line.voided).map(name).collect::<Vec<_>>().join(", ")
 }
 
 fn line_state(line: &ReceiptLine, texts: &Texts) -> String {
@@ -145,11 +156,19 @@ fn to_pay(view: &TillView, texts: &Texts) -> Figure {
             Some(exchange) => pair(texts, "taken-back", -exchange.credit),
             None => discount(view, texts),
         },
-        third: if view.due_in_cash == view.due { String::new() } else { pair(texts, "in-cash", view.due_in_cash) },
+        third: other_dues(view, texts),
         fourth: customer(view, texts),
         amount: texts.money(refund.unwrap_or(view.due)),
         stressed: true,
     }
+}
+
+/// What is due in rounded cash, and by a tender that has a promotion.
+fn other_dues(view: &TillView, texts: &Texts) -> String {
+    let promoted = view.due_by_tender.iter().map(|(tender, due)| pair(texts, &tender_key(*tender), *due));
+    let has_cash = view.due_by_tender.iter().any(|(tender, _)| *tender == TenderKind::Cash);
+    let cash = (view.due_in_cash != view.due && !has_cash).then(|| pair(texts, "in-cash", view.due_in_cash));
+    promoted.chain(cash).collect::<Vec<_>>().join(", ")
 }
 
 /// The tenders so far with the amount being typed, and the resulting change.
@@ -224,7 +243,12 @@ fn customer(view: &TillView, texts: &Texts) -> String {
 }
 
 fn discount(view: &TillView, texts: &Texts) -> String {
-    if view.discount.is_zero() { String::new() } else { pair(texts, "discount", -view.discount) }
+    let is_promoted = view.lines.iter().any(|line| !line.voided && line.promotions().next().is_some());
+    match view.discount {
+        Money::ZERO => String::new(),
+        saved if is_promoted && view.kind == ReceiptKind::Sale => pair(texts, "saves", saved),
+        discount => pair(texts, "discount", -discount),
+    }
 }
 
 fn pair(texts: &Texts, key: &str, amount: Money) -> String {

@@ -123,6 +123,13 @@ impl Screen {
                 self.sign_on = Form::default();
                 self.finish_form(Notice::Plain(if *on { "done-training" } else { "done-training-ended" }));
             }
+            TillCommand::Explain => {
+                self.report(Report::Explained(
+                    reply.explained.unwrap_or_default(),
+                    self.chosen(view).map(|it| it.line),
+                ));
+            }
+            TillCommand::Scan { .. } if reply.promotion.is_some() => self.finish_form(Notice::Plain("done-code")),
             TillCommand::ReportX => {
                 if let Some(totals) = reply.totals {
                     self.report(Report::X(totals));
@@ -214,6 +221,7 @@ impl Screen {
             | TillCommand::Whole(_)
             | TillCommand::Permit(_)
             | TillCommand::PrintSlip(_)
+            | TillCommand::PrintBill { .. }
             | TillCommand::Answer(_)
             | TillCommand::Approve { .. }
             | TillCommand::Decline => {}

@@ -3,7 +3,7 @@
 use domain::money::Money;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-use messages::v1::till::{Counted, ItemShown, TillCommand};
+use messages::v1::till::{Counted, Explained, ItemShown, TillCommand};
 
 use super::{Back, Count, Form, List, Menu, Search, Unusual};
 
@@ -61,6 +61,8 @@ pub enum Report {
     },
     Item(Box<ItemShown>),
     Receipt(Box<Receipt>),
+    /// With the line that is shown first.
+    Explained(Box<Explained>, Option<u32>),
     /// The notes in the till's reply.
     Notes(Vec<String>),
 }

@@ -81,6 +81,7 @@ impl Screen {
 
     pub(super) fn pay(&mut self, view: &TillView, tender: TenderKind, typed: &str) -> Option<Action> {
         let exact = if tender == TenderKind::Cash { view.due_in_cash } else { view.due };
+        let exact = view.due_by_tender.iter().find(|(own, _)| *own == tender).map_or(exact, |(_, due)| *due);
         let amount = if typed.is_empty() { Some(exact) } else { entry::amount(typed) };
         self.entry.clear();
         match amount {

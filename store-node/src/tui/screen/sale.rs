@@ -103,6 +103,7 @@ impl Screen {
                 None if typed.is_empty() => self.open_form(FormKind::Discount { line: None, percent: true }),
                 None => self.refuse("bad_percent", None),
             },
+            Act::Explain => self.send_by_hand(TillCommand::Explain),
             Act::Repeat => self.send_by_hand(TillCommand::RepeatLast),
             Act::Park if view.lines.is_empty() => self.send_by_hand(TillCommand::ListParked),
             Act::Park => self.open_form(FormKind::Park),

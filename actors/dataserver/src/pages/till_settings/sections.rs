@@ -46,6 +46,7 @@ pub fn fields(words: &Words, section: &str) -> Vec<Field> {
             field("parked_keep_prices", Kind::Flag),
             field("marks_unchecked_hours_max", Kind::Whole),
             field("return_days_max", Kind::Whole),
+            field("returns_reprice", Kind::Flag),
         ],
         "tax" => vec![
             field("price_vat", one_of(&["included", "added"])),

@@ -136,6 +136,7 @@ fn item(xml: &mut Writer, options: &CommerceMl, line: &ReceiptLine, vat_on_top: 
     list(xml, ["Скидки", "Скидка"], parts, |xml, part| {
         let name = match part.by {
             OffBy::Points => "Бонусы",
+            OffBy::Promotion(_) => "Акция",
             OffBy::Hand => "Скидка",
             OffBy::Rounding => "Округление",
         };

@@ -227,6 +227,7 @@ fn item(line: &Line, number: u32) -> Parsed<ReceiptLine> {
         off: Vec::new(),
         load: false,
         ticket: None,
+        facts: Default::default(),
     })
 }
 

@@ -131,6 +131,7 @@ impl Basket {
             off,
             load: item.attribute("ItemType") == Some("os:Load"),
             ticket: None,
+            facts: Default::default(),
         });
         Ok(())
     }

@@ -64,6 +64,7 @@ impl Till {
             of,
             of_fiscal: None,
             recalled: None,
+            price_version: 0,
         }));
         self.input(Input::Add(lines))
     }
@@ -267,6 +268,8 @@ impl Till {
             recalled: None,
             accounts: Vec::new(),
             points: None,
+            promotions: None,
+            price_version: None,
         }
     }
 }
@@ -292,6 +295,7 @@ fn line(line: &Line) -> v1::ReceiptLine {
         off: line.off().to_vec(),
         load: line.traits.load.is_some(),
         ticket: None,
+        facts: Default::default(),
     }
 }
 

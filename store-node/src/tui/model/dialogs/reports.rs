@@ -5,7 +5,7 @@ use domain::receipt::ReceiptKind;
 use messages::v1::catalogue::Unit;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-use messages::v1::till::ItemShown;
+use messages::v1::till::{Explained, ItemShown};
 
 use super::{Dialog, DialogRow, NARROW, WIDE, sum};
 use crate::tui::model::figures::{masked, tender_key};
@@ -31,6 +31,9 @@ pub(super) fn report(report: &Report, from: usize, texts: &Texts) -> Dialog {
         Report::Receipt(receipt) => {
             let number = format!("{:08}", receipt.sequence);
             (texts.say_with("receipt-number", [("n", number.into())]), receipt_rows(receipt, texts), WIDE)
+        }
+        Report::Explained(explained, first) => {
+            (texts.say("explain-title"), explained_rows(explained, *first, texts), WIDE)
         }
         Report::Notes(notes) => {
             (texts.say("notes-title"), notes.iter().map(|note| DialogRow::Text(texts.note(note))).collect(), WIDE)
@@ -61,6 +64,22 @@ pub(super) fn count(count: &Count, texts: &Texts) -> Dialog {
     let (title, lead) = if count.closing { ("menu-z", "lead-close") } else { ("menu-count", "lead-count") };
     rows.insert(0, DialogRow::Text(texts.say(lead)));
     Dialog::new(texts.say(title), rows, texts.say("foot-count"), WIDE)
+}
+
+fn explained_rows(explained: &Explained, first: Option<u32>, texts: &Texts) -> Vec<DialogRow> {
+    let mut lines = promotions::explain::lines(&promotions::words(texts.language()), explained);
+    lines.retain(|(_, reasons)| !reasons.is_empty());
+    lines.sort_by_key(|(line, _)| Some(line.line) != first);
+    let mut rows = Vec::new();
+    for (line, reasons) in lines {
+        rows.push(DialogRow::Sum { left: format!("{}  {}", line.line, line.name), right: texts.money(line.amount) });
+        rows.extend(reasons.into_iter().map(|reason| match reason.saved {
+            Some(saved) => DialogRow::Sum { left: format!("✓ {}", reason.promotion), right: texts.money(-saved) },
+            None => DialogRow::Text(format!("✗ {}: {}", reason.promotion, reason.why)),
+        }));
+        rows.push(DialogRow::Blank);
+    }
+    if rows.pop().is_none() { vec![DialogRow::Text(texts.say("explain-none"))] } else { rows }
 }
 
 fn item_rows(item: &ItemShown, texts: &Texts) -> Vec<DialogRow> {

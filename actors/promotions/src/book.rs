@@ -1,0 +1,284 @@
+//! The head office's promotions and price documents: drafts, publishing, ending, and who did what.
+//!
+//! It has no actor. Each change is one transaction that first locks the book, so any process may make it.
+
+mod records;
+
+use std::collections::BTreeSet;
+
+use chrono::{NaiveDateTime, TimeDelta, Timelike};
+use domain::promotion::{Groups, ID_MAX};
+use domain::validation::Mistake;
+use domain::{mistake, require};
+use link::bell::Bell;
+use link::datasets;
+use messages::codec::to_body;
+use messages::v1::promotions::{GROUPS_KEY, PROMOTIONS};
+use migrations::database::Database;
+use runtime::clock::Clock;
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, FromQueryResult};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::{catalogue, sql};
+
+pub use records::Record;
+
+/// Tills keep an ended promotion this long, to reprice returns.
+const KEPT_AT_TILLS: TimeDelta = TimeDelta::days(100);
+/// Of a value in the history; the record itself has all of it.
+const VALUE_CHARS_MAX: usize = 300;
+/// The kind under which the history of zones and groups stands.
+pub(crate) const GROUPS: &str = "groups";
+
+#[derive(Debug)]
+pub enum BookError {
+    Invalid(Mistake),
+    Unknown,
+    Database(DbErr),
+}
+
+impl From<Mistake> for BookError {
+    fn from(mistake: Mistake) -> BookError {
+        BookError::Invalid(mistake)
+    }
+}
+
+impl From<DbErr> for BookError {
+    fn from(error: DbErr) -> BookError {
+        BookError::Database(error)
+    }
+}
+
+impl BookError {
+    /// In English, for scripts and programs.
+    pub fn sentence(&self) -> String {
+        match self {
+            BookError::Invalid(mistake) => crate::pages::said(&crate::words(Default::default()), mistake),
+            BookError::Unknown => "there is no such record".to_owned(),
+            BookError::Database(error) => error.to_string(),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display, strum::EnumString)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum State {
+    Draft,
+    Published,
+    /// Ended at once, whatever the time in each store.
+    Stopped,
+    /// A draft that was thrown away. It keeps its id and its history.
+    Deleted,
+}
+
+#[derive(FromQueryResult)]
+pub(crate) struct Listed {
+    pub(crate) id: i64,
+    pub(crate) name: String,
+    pub(crate) state: String,
+    pub(crate) from_at: String,
+    pub(crate) until_at: String,
+}
+
+#[derive(FromQueryResult)]
+pub(crate) struct Change {
+    pub(crate) at: String,
+    pub(crate) who: String,
+    pub(crate) action: String,
+    /// JSON: for each field that changed, what it was and what it became.
+    pub(crate) changes: String,
+}
+
+#[derive(Clone)]
+pub struct Book {
+    pub(crate) database: Database,
+    clock: Clock,
+    bells: Vec<Bell>,
+}
+
+impl Book {
+    pub(crate) fn new(database: Database, clock: Clock, bells: Vec<Bell>) -> Book {
+        Book { database, clock, bells }
+    }
+
+    /// The head office's local time, in whole seconds.
+    pub(crate) fn now(&self) -> NaiveDateTime {
+        let now = self.clock.now().naive_local();
+        now.with_nanosecond(0).unwrap_or(now)
+    }
+
+    async fn begin(&self) -> Result<DatabaseTransaction, DbErr> {
+        let transaction = self.database.begin().await?;
+        let lock =
+            "INSERT INTO promotion_counter (key, used) VALUES ('book', 0) ON CONFLICT (key) DO UPDATE SET used = 0";
+        transaction.execute_unprepared(lock).await?;
+        Ok(transaction)
+    }
+
+    async fn commit(&self, transaction: DatabaseTransaction) -> Result<(), BookError> {
+        transaction.commit().await?;
+        self.bells.iter().for_each(Bell::ring);
+        Ok(())
+    }
+
+    /// The newest first; at most `limit`, below the id `before`.
+    pub(crate) async fn list<R: Record>(&self, before: u32, limit: u32) -> Result<Vec<Listed>, DbErr> {
+        let text = "SELECT id, name, state, from_at, until_at FROM pricing_record \
+                    WHERE kind = $1 AND id < $2 AND state <> 'deleted' ORDER BY id DESC LIMIT $3";
+        let values = [R::KIND.into(), i64::from(before).into(), i64::from(limit).into()];
+        Listed::find_by_statement(sql(&self.database.reader, text, values)).all(&self.database.reader).await
+    }
+
+    pub async fn get<R: Record>(&self, id: u32) -> Result<(R, State), BookError> {
+        read(&self.database.reader, id).await?.filter(|(_, state)| *state != State::Deleted).ok_or(BookError::Unknown)
+    }
+
+    /// The newest first.
+    pub(crate) async fn history(&self, kind: &str, id: u32, limit: u32) -> Result<Vec<Change>, DbErr> {
+        let text = "SELECT at, who, action, changes FROM pricing_change WHERE kind = $1 AND id = $2 \
+                    ORDER BY number DESC LIMIT $3";
+        let values = [kind.into(), i64::from(id).into(), i64::from(limit).into()];
+        Change::find_by_statement(sql(&self.database.reader, text, values)).all(&self.database.reader).await
+    }
+
+    /// Stores a draft, and publishes it if `state` says so. A record with id 0 gets the next one, which is returned.
+    pub async fn put<R: Record>(&self, who: &str, mut record: R, state: State) -> Result<u32, BookError> {
+        let transaction = self.begin().await?;
+        if record.id() == 0 {
+            let last = "SELECT COALESCE(MAX(id), 0) FROM pricing_record WHERE kind = $1";
+            let last = transaction.query_one_raw(sql(&transaction, last, [R::KIND.into()])).await?;
+            let last: i64 = last.map_or(Ok(0), |row| row.try_get_by_index(0))?;
+            record.set_id(u32::try_from(last + 1).unwrap_or(ID_MAX + 1));
+        }
+        let before: Option<(R, State)> = read(&transaction, record.id()).await?;
+        if before.as_ref().is_some_and(|(_, state)| *state != State::Draft) {
+            return Err(mistake!("", "bad-published").into());
+        }
+        let before = before.map(|(before, _)| before);
+        record.complete(before.as_ref());
+        record.check()?;
+        if state == State::Published {
+            self.may_publish(&record)?;
+            record.publish(&transaction, self.now()).await?;
+        }
+        let action = if state == State::Draft { "saved" } else { domain::word::word_of(&state) };
+        self.write(&transaction, who, action, before.as_ref(), &record, state).await?;
+        self.commit(transaction).await.map(|()| record.id())
+    }
+
+    fn may_publish(&self, record: &impl Record) -> Result<(), Mistake> {
+        // No store's clock is a day behind.
+        require!(record.period().1.is_none_or(|until| until + TimeDelta::days(1) > self.now()), "until", "bad-past");
+        Ok(())
+    }
+
+    /// Ends a published record at `until` by each store's clock, or else at once.
+    pub async fn end<R: Record>(&self, who: &str, id: u32, until: Option<NaiveDateTime>) -> Result<(), BookError> {
+        let transaction = self.begin().await?;
+        let (before, state): (R, State) = read(&transaction, id).await?.ok_or(BookError::Unknown)?;
+        let ((from, old), new) = (before.period(), until.unwrap_or(self.now()));
+        if state != State::Published || (until.is_some() && old.is_some_and(|old| old <= new)) {
+            return Err(mistake!("until", "bad-not-earlier").into());
+        }
+        let is_at_once = until.is_none_or(|until| from.is_some_and(|from| until <= from));
+        let mut record = before.clone();
+        record.set_until(old.map_or(new, |old| old.min(new)));
+        record.end(&transaction, is_at_once, self.now()).await?;
+        let state = if is_at_once { State::Stopped } else { State::Published };
+        self.write(&transaction, who, "ended", Some(&before), &record, state).await?;
+        self.commit(transaction).await
+    }
+
+    pub async fn groups(&self) -> Result<Groups, DbErr> {
+        let mut rows = catalogue::by_keys(&self.database.reader, PROMOTIONS, [GROUPS_KEY]).await?;
+        Ok(rows.remove(GROUPS_KEY).unwrap_or_default())
+    }
+
+    /// Replaces the zones and the groups of customers, at once.
+    pub async fn put_groups(&self, who: &str, groups: &Groups) -> Result<(), BookError> {
+        groups.check()?;
+        let flat = |groups: &Groups| {
+            groups.zones.iter().chain(&groups.customers).map(|(name, it)| (name.clone(), json!(it))).collect()
+        };
+        let (before, transaction) = (self.groups().await?, self.begin().await?);
+        datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), to_body(groups))?]).await?;
+        self.note(&transaction, (GROUPS, 0), who, "saved", &flat(&before), &flat(groups)).await?;
+        self.commit(transaction).await
+    }
+
+    pub(crate) async fn retire(&self) -> Result<(), DbErr> {
+        let text = "SELECT id FROM pricing_record WHERE kind = 'promotion' AND until_at <> '' AND until_at < $1";
+        let (reader, old) = (&self.database.reader, (self.now() - KEPT_AT_TILLS).to_string());
+        let rows = reader.query_all_raw(sql(reader, text, [old.into()])).await?;
+        let old: BTreeSet<i64> = rows.iter().map(|row| row.try_get_by_index(0)).collect::<Result<_, _>>()?;
+        let ids = catalogue::rules(reader).await?.promotions.into_iter().map(|promotion| promotion.id);
+        let keys: Vec<String> = ids.filter(|id| old.contains(&i64::from(*id))).map(|id| id.to_string()).collect();
+        let transaction = self.begin().await?;
+        datasets::remove(&transaction, PROMOTIONS, keys).await?;
+        transaction.commit().await
+    }
+
+    async fn write<R: Record>(
+        &self,
+        transaction: &DatabaseTransaction,
+        who: &str,
+        action: &str,
+        before: Option<&R>,
+        record: &R,
+        state: State,
+    ) -> Result<(), DbErr> {
+        let text = "INSERT INTO pricing_record (kind, id, name, state, from_at, until_at, body) \
+            VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (kind, id) DO UPDATE SET name = excluded.name, \
+            state = excluded.state, from_at = excluded.from_at, until_at = excluded.until_at, body = excluded.body";
+        let moment = |at: Option<NaiveDateTime>| at.map(|at| at.to_string()).unwrap_or_default().into();
+        let (id, (from, until), body) = (i64::from(record.id()), record.period(), json!(record));
+        let (name, state) = (record.name().into(), state.to_string().into());
+        let values = [R::KIND.into(), id.into(), name, state, moment(from), moment(until), body.to_string().into()];
+        transaction.execute_raw(sql(transaction, text, values)).await?;
+        // A new record is its own history.
+        let before = before.map_or_else(|| body.clone(), |before| json!(before));
+        self.note(transaction, (R::KIND, id), who, action, &before, &body).await
+    }
+
+    async fn note(
+        &self,
+        transaction: &DatabaseTransaction,
+        (kind, id): (&str, i64),
+        who: &str,
+        action: &str,
+        before: &Value,
+        after: &Value,
+    ) -> Result<(), DbErr> {
+        let names: BTreeSet<&String> =
+            [before, after].into_iter().filter_map(Value::as_object).flat_map(|it| it.keys()).collect();
+        let short = |value: &Value| -> String {
+            let text = value.as_str().map_or_else(|| value.to_string().replace('"', ""), str::to_owned);
+            if value.is_null() { String::new() } else { text.chars().take(VALUE_CHARS_MAX).collect() }
+        };
+        let changed = names.into_iter().filter(|name| before[*name] != after[*name] && *name != "secret");
+        let changes: Value = changed.map(|name| (name, json!([short(&before[name]), short(&after[name])]))).collect();
+        let text = "INSERT INTO pricing_change (kind, id, number, at, who, action, changes) \
+                    SELECT $1, $2, COALESCE(MAX(number), 0) + 1, $3, $4, $5, $6 FROM pricing_change WHERE kind = $1 AND id = $2";
+        let values = [
+            kind.into(),
+            id.into(),
+            self.now().to_string().into(),
+            who.into(),
+            action.into(),
+            changes.to_string().into(),
+        ];
+        transaction.execute_raw(sql(transaction, text, values)).await.map(drop)
+    }
+}
+
+async fn read<R: Record>(db: &impl ConnectionTrait, id: u32) -> Result<Option<(R, State)>, DbErr> {
+    let text = "SELECT body, state FROM pricing_record WHERE kind = $1 AND id = $2";
+    let Some(row) = db.query_one_raw(sql(db, text, [R::KIND.into(), i64::from(id).into()])).await? else {
+        return Ok(None);
+    };
+    let unreadable = |error: &dyn std::fmt::Display| DbErr::Custom(format!("{} {id} cannot be read: {error}", R::KIND));
+    let record = serde_json::from_str(&row.try_get_by_index::<String>(0)?).map_err(|error| unreadable(&error))?;
+    Ok(Some((record, row.try_get_by_index::<String>(1)?.parse().map_err(|error| unreadable(&error))?)))
+}

@@ -1,0 +1,161 @@
+//! The two kinds of record, and how each becomes rows of a dataset.
+
+use std::collections::BTreeSet;
+
+use chrono::NaiveDateTime;
+use domain::mistake;
+use domain::prices::{Entry, PriceDocument};
+use domain::promotion::Promotion;
+use domain::validation::Mistake;
+use link::datasets::{self, ROW_BYTES_MAX};
+use messages::codec::to_body;
+use messages::v1::promotions::{PRICES, PROMOTIONS};
+use sea_orm::DatabaseTransaction;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::BookError;
+use crate::catalogue;
+
+/// Promotions that a till holds in memory: running, planned and lately ended.
+const AT_TILLS_MAX: usize = 5_000;
+
+pub trait Record: Clone + Serialize + DeserializeOwned + 'static {
+    /// Its name in tables.
+    const KIND: &'static str;
+
+    fn id(&self) -> u32;
+    fn set_id(&mut self, id: u32);
+    fn name(&self) -> &str;
+    fn period(&self) -> (Option<NaiveDateTime>, Option<NaiveDateTime>);
+    fn set_until(&mut self, until: NaiveDateTime);
+    fn check(&self) -> Result<(), Mistake>;
+
+    /// Makes it a draft that is not stored yet.
+    fn make_new(&mut self);
+
+    /// Fills in what nobody enters.
+    fn complete(&mut self, _before: Option<&Self>) {}
+
+    fn publish(&self, to: &DatabaseTransaction, now: NaiveDateTime) -> impl Future<Output = Result<(), BookError>>;
+
+    /// Publishes its new end, or that it is over whatever a store's clock says.
+    fn end(
+        &self,
+        to: &DatabaseTransaction,
+        is_at_once: bool,
+        now: NaiveDateTime,
+    ) -> impl Future<Output = Result<(), BookError>>;
+}
+
+macro_rules! fields {
+    ($kind:literal, $record:ty) => {
+        const KIND: &'static str = $kind;
+
+        fn id(&self) -> u32 {
+            self.id
+        }
+
+        fn set_id(&mut self, id: u32) {
+            self.id = id;
+        }
+
+        fn name(&self) -> &str {
+            &self.name
+        }
+
+        fn period(&self) -> (Option<NaiveDateTime>, Option<NaiveDateTime>) {
+            (self.from, self.until)
+        }
+
+        fn set_until(&mut self, until: NaiveDateTime) {
+            self.until = Some(until);
+        }
+
+        fn check(&self) -> Result<(), Mistake> {
+            <$record>::check(self)
+        }
+    };
+}
+
+pub(super) fn row(key: String, body: Vec<u8>) -> Result<(String, Vec<u8>), Mistake> {
+    if key.len() + body.len() > ROW_BYTES_MAX {
+        Err(mistake!("", "bad-too-large", given = key))
+    } else {
+        Ok((key, body))
+    }
+}
+
+async fn put(to: &DatabaseTransaction, promotion: &Promotion) -> Result<(), BookError> {
+    datasets::put(to, PROMOTIONS, vec![row(promotion.id.to_string(), to_body(promotion))?]).await?;
+    Ok(())
+}
+
+impl Record for Promotion {
+    fields!("promotion", Promotion);
+
+    fn make_new(&mut self) {
+        (self.id, self.from, self.until, self.secret) = (0, None, None, String::new());
+    }
+
+    /// Coupons that were printed from a draft stay valid.
+    fn complete(&mut self, before: Option<&Promotion>) {
+        if self.secret.is_empty() {
+            self.secret = before.map_or_else(|| format!("{:032x}", rand::random::<u128>()), |it| it.secret.clone());
+        }
+    }
+
+    async fn publish(&self, to: &DatabaseTransaction, _: NaiveDateTime) -> Result<(), BookError> {
+        if catalogue::count(to, PROMOTIONS).await? >= AT_TILLS_MAX {
+            return Err(mistake!("", "bad-too-many", max = AT_TILLS_MAX).into());
+        }
+        put(to, self).await
+    }
+
+    async fn end(&self, to: &DatabaseTransaction, is_at_once: bool, _: NaiveDateTime) -> Result<(), BookError> {
+        let (from, until) = if is_at_once { (None, Some(NaiveDateTime::default())) } else { self.period() };
+        put(to, &Promotion { from, until, ..self.clone() }).await
+    }
+}
+
+impl Record for PriceDocument {
+    fields!("prices", PriceDocument);
+
+    fn make_new(&mut self) {
+        (self.id, self.from, self.until) = (0, None, None);
+    }
+
+    async fn publish(&self, to: &DatabaseTransaction, now: NaiveDateTime) -> Result<(), BookError> {
+        let items = self.rows.iter().map(|row| &row.item).collect::<BTreeSet<_>>().len();
+        let version = datasets::version(to, PRICES).await? + items as u64;
+        let mut all = catalogue::prices(to, self.rows.iter().map(|row| row.item.0.as_str())).await?;
+        all.values_mut().for_each(|prices| prices.forget_old(now));
+        for row in &self.rows {
+            all.entry(row.item.0.clone()).or_default().entries.push(Entry {
+                document: self.id,
+                version,
+                kind: self.kind,
+                from: self.from.unwrap_or(now),
+                is_at_once: self.from.is_none(),
+                until: self.until,
+                stores: self.stores.clone(),
+                price: row.price,
+                pack: row.pack.clone(),
+            });
+        }
+        let rows = all.into_iter().map(|(code, prices)| row(code, to_body(&prices))).collect::<Result<_, _>>()?;
+        datasets::put(to, PRICES, rows).await?;
+        Ok(())
+    }
+
+    async fn end(&self, to: &DatabaseTransaction, is_at_once: bool, now: NaiveDateTime) -> Result<(), BookError> {
+        let mut all = catalogue::prices(to, self.rows.iter().map(|row| row.item.0.as_str())).await?;
+        for prices in all.values_mut() {
+            prices.forget_old(now);
+            prices.entries.retain(|entry| entry.document != self.id || !is_at_once);
+            prices.entries.iter_mut().filter(|entry| entry.document == self.id).for_each(|it| it.until = self.until);
+        }
+        datasets::put(to, PRICES, all.into_iter().map(|(code, prices)| (code, to_body(&prices))).collect()).await?;
+        Ok(())
+    }
+}

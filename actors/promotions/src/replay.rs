@@ -1,0 +1,214 @@
+//! What stored sales would have cost under other promotions. It reads a page at a time and keeps only sums.
+//!
+//! Both sides are before manual discounts, points and returns. Customers are assumed to have bought the same.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+
+use chrono::NaiveDate;
+use domain::item::Item;
+use domain::money::Money;
+use domain::promotion::{Basket, Outcome, Promotion, Rules, Verdict};
+use messages::codec::from_body;
+use messages::v1::catalogue::ITEMS;
+use messages::v1::receipt::Receipt;
+use sea_orm::{ConnectionTrait, DatabaseConnection};
+use web::report::{Rows, Table};
+use web::texts::Words;
+
+use crate::explain::name_of;
+use crate::{catalogue, sql};
+
+const PAGE_RECEIPTS: i64 = 500;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Sums {
+    pub name: String,
+    /// By promotion: the receipts that would have got it.
+    pub receipts: u64,
+    pub regular: Money,
+    /// What promotions took off, and what they would have.
+    pub given: Money,
+    pub would_give: Money,
+}
+
+#[derive(Debug, Default)]
+pub struct Replayed {
+    pub all: Sums,
+    /// Receipts on which some line would have cost something else.
+    pub changed: u64,
+    /// By id and name, since a file may give an old id to a new promotion.
+    pub promotions: BTreeMap<(u32, String), Sums>,
+    pub items: BTreeMap<String, Sums>,
+    pub stores: BTreeMap<String, Sums>,
+}
+
+struct Replay<'a> {
+    rules: &'a Rules,
+    words: &'a Words,
+    /// Those whose uses are counted.
+    limited: Vec<&'a Promotion>,
+    used: BTreeMap<String, u32>,
+    /// For receipts that do not say it: whether each item takes discounts now.
+    discountable: BTreeMap<String, bool>,
+    out: Replayed,
+}
+
+/// `progress` is told the receipts that are done and how many there may be.
+pub async fn run(
+    reader: &DatabaseConnection,
+    rules: &Rules,
+    words: &Words,
+    days: RangeInclusive<NaiveDate>,
+    mut progress: impl FnMut(u64, u64),
+) -> anyhow::Result<Replayed> {
+    let limited = rules.promotions.iter().filter(|it| !it.uses(Default::default(), "").is_empty()).collect();
+    let mut replay = Replay {
+        rules,
+        words,
+        limited,
+        used: BTreeMap::new(),
+        discountable: BTreeMap::new(),
+        out: Replayed::default(),
+    };
+    // Receipts have no index by day, so the way to them is through the shifts. The "+ 0" keeps planners on that index.
+    let shifts = "SELECT s.business_day, s.store, s.till, MIN(r.sequence + 0), MAX(r.sequence + 0) FROM shift s \
+        JOIN receipt r ON r.store = s.store AND r.till = s.till AND r.shift = s.shift AND r.business_day = s.business_day \
+        WHERE s.business_day BETWEEN $1 AND $2 GROUP BY s.business_day, s.store, s.till, s.shift ORDER BY 1, 2, 3, 4";
+    let mut runs: Vec<(NaiveDate, String, i64, i64, i64)> = Vec::new();
+    for row in reader.query_all_raw(sql(reader, shifts, [(*days.start()).into(), (*days.end()).into()])).await? {
+        runs.push(row.try_get_many_by_index()?);
+    }
+    let (mut done, all) = (0, runs.iter().map(|(.., first, last)| last.abs_diff(*first) + 1).sum());
+    let page = "SELECT body FROM receipt WHERE store = $1 AND till = $2 AND sequence BETWEEN $3 AND $4 \
+                AND business_day = $5 AND kind = 'sale' ORDER BY sequence";
+    for (day, store, till, first, last) in runs {
+        for from in (first..=last).step_by(PAGE_RECEIPTS as usize) {
+            let to = last.min(from.saturating_add(PAGE_RECEIPTS - 1));
+            let values = [store.as_str().into(), till.into(), from.into(), to.into(), day.into()];
+            let mut receipts: Vec<Receipt> = Vec::new();
+            for row in reader.query_all_raw(sql(reader, page, values)).await? {
+                receipts.push(from_body(&row.try_get_by_index::<Vec<u8>>(0)?)?);
+            }
+            replay.look_up(reader, &receipts).await?;
+            receipts.iter().for_each(|receipt| replay.add(receipt));
+            done += to.abs_diff(from) + 1;
+            progress(done, all);
+        }
+    }
+    Ok(replay.out)
+}
+
+impl Replay<'_> {
+    async fn look_up(&mut self, reader: &DatabaseConnection, receipts: &[Receipt]) -> anyhow::Result<()> {
+        let lines = receipts.iter().filter(|receipt| receipt.promotions.is_none()).flat_map(|receipt| &receipt.lines);
+        let codes: BTreeSet<&str> =
+            lines.map(|it| it.code.0.as_str()).filter(|it| !self.discountable.contains_key(*it)).collect();
+        let items: BTreeMap<String, Item> = catalogue::by_keys(reader, ITEMS, codes.iter().copied()).await?;
+        let known =
+            codes.into_iter().map(|code| (code.to_owned(), items.get(code).is_none_or(|item| item.discountable)));
+        self.discountable.extend(known);
+        Ok(())
+    }
+
+    /// Limits are counted day by day, and within a day till by till.
+    fn outcome(&mut self, receipt: &Receipt) -> (Basket, Outcome) {
+        let (mut basket, number) = (receipt.basket(), receipt.customer.as_deref().unwrap_or_default());
+        for article in basket.articles.iter_mut().filter(|_| receipt.promotions.is_none()) {
+            article.is_discountable &= self.discountable.get(&article.code.0).copied().unwrap_or(true);
+        }
+        let occasion = &mut basket.occasion;
+        occasion.customer.iter_mut().for_each(|it| it.groups.extend(self.rules.groups.of_customer(number).cloned()));
+        let at = occasion.at;
+        let is_used_up =
+            |it: &&&Promotion| it.uses(at, number).iter().any(|it| self.used.get(&it.key) >= Some(&it.max));
+        occasion.barred.retain(|(_, why)| *why == Verdict::Unchecked);
+        occasion.barred.extend(self.limited.iter().filter(is_used_up).map(|it| (it.id, Verdict::UsedUp)));
+        let outcome = self.rules.apply(&receipt.store, &basket);
+        for used in self.limited.iter().filter(|it| outcome.takes(it.id)).flat_map(|it| it.uses(at, number)) {
+            *self.used.entry(used.key).or_default() += 1;
+        }
+        (basket, outcome)
+    }
+
+    fn add(&mut self, receipt: &Receipt) {
+        let (basket, outcome) = self.outcome(receipt);
+        let (out, words) = (&mut self.out, self.words);
+        let then = receipt.promotions.as_deref().map_or(&[][..], |report| &report.considered);
+        let key = |id: u32, all: &[domain::promotion::Considered]| {
+            (id, name_of(words, id, all.iter().find(|it| it.promotion == id).map(|it| it.name.as_str())))
+        };
+        let (mut whole, mut is_changed) = (Sums { receipts: 1, ..Sums::default() }, false);
+        let (mut items, mut promotions, mut shares) =
+            (BTreeSet::new(), BTreeSet::new(), outcome.shares.iter().peekable());
+        for article in &basket.articles {
+            let Some(line) = receipt.lines.iter().find(|line| line.line == article.line) else { continue };
+            let mut own = Sums { regular: article.regular, ..Sums::default() };
+            for (id, given) in line.promotions() {
+                own.given += given;
+                out.promotions.entry(key(id, then)).or_default().given += given;
+            }
+            while let Some(share) = shares.next_if(|share| share.line == article.line) {
+                own.would_give += share.amount;
+                let receipts = promotions.insert(share.promotion).into();
+                let sums = Sums { receipts, regular: article.regular, would_give: share.amount, ..Sums::default() };
+                out.promotions.entry(key(share.promotion, &outcome.considered)).or_default().add(&sums);
+            }
+            is_changed |= own.given != own.would_give;
+            whole.add(&own);
+            own.receipts = items.insert(&article.code).into();
+            let new = || Sums { name: line.name.clone(), ..Sums::default() };
+            out.items.entry(article.code.0.clone()).or_insert_with(new).add(&own);
+        }
+        out.changed += u64::from(is_changed);
+        out.all.add(&whole);
+        out.stores.entry(receipt.store.to_string()).or_default().add(&whole);
+    }
+}
+
+impl Sums {
+    fn add(&mut self, other: &Sums) {
+        self.receipts += other.receipts;
+        self.regular += other.regular;
+        self.given += other.given;
+        self.would_give += other.would_give;
+    }
+}
+
+impl Replayed {
+    pub fn by_promotion(&self) -> Table {
+        Rows::new(&self.promotions)
+            .count("promotion", |((id, _), _)| *id)
+            .text("name", |((_, name), _)| name)
+            .count("receipts", |(_, sums)| sums.receipts)
+            .money("gave", |(_, sums)| sums.given.minor())
+            .summed()
+            .money("would_give", |(_, sums)| sums.would_give.minor())
+            .summed()
+            .table()
+    }
+
+    /// Those that would have cost something else, the largest difference first.
+    pub fn by_item(&self) -> Table {
+        let mut items: Vec<_> = self.items.iter().filter(|(_, sums)| sums.given != sums.would_give).collect();
+        items.sort_by_key(|(_, sums)| std::cmp::Reverse((sums.given - sums.would_give).abs()));
+        costs(Rows::new(items).text("item", |(code, _)| *code).text("name", |(_, sums)| &sums.name))
+    }
+
+    pub fn by_store(&self) -> Table {
+        costs(Rows::new(&self.stores).text("store", |(code, _)| *code))
+    }
+}
+
+fn costs(rows: Rows<(&String, &Sums)>) -> Table {
+    rows.count("receipts", |(_, sums)| sums.receipts)
+        .money("regular", |(_, sums)| sums.regular.minor())
+        .summed()
+        .money("cost", |(_, sums)| (sums.regular - sums.given).minor())
+        .summed()
+        .money("would_cost", |(_, sums)| (sums.regular - sums.would_give).minor())
+        .summed()
+        .money("difference", |(_, sums)| (sums.given - sums.would_give).minor())
+        .summed()
+        .table()
+}

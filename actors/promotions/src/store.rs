@@ -1,0 +1,141 @@
+//! A store server's part: it tells its time, passes claims on, and knows the prices that documents give its items now.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
+
+use chrono::NaiveDateTime;
+use domain::ids::StoreId;
+use domain::item::Item;
+use domain::money::Price;
+use domain::prices::{ItemPrices, PriceKind, Wanted};
+use futures_util::future::BoxFuture;
+use link::apply::Peer;
+use link::bell::Bell;
+use link::datasets::{Change, DatasetSource};
+use link::requests::{Answer, CLAIM_USES, Question, STORE_TIME, put};
+use messages::codec::{from_body, to_body};
+use messages::v1::catalogue::ITEMS;
+use messages::v1::promotions::{PRICES, PROMOTIONS};
+use program::feature::{Grown, Host};
+use runtime::clock::Clock;
+use runtime::reference::ActorRef;
+use sea_orm::{DatabaseConnection, DbErr};
+
+use crate::catalogue;
+
+/// Shorter than the three seconds that a till waits for its store.
+const ABOVE_WITHIN: Duration = Duration::from_secs(2);
+
+/// Answers the tills' questions about promotions.
+pub fn grow(host: &mut Host, above: ActorRef<Question>) -> Grown {
+    host.answer = Arc::new(Answers { clock: host.clock.clone(), above, next: host.answer.clone() });
+    Ok(None)
+}
+
+struct Answers {
+    clock: Clock,
+    above: ActorRef<Question>,
+    next: Arc<dyn Answer>,
+}
+
+impl Answer for Answers {
+    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        match type_id {
+            STORE_TIME => Box::pin(std::future::ready(Ok(to_body(&self.clock.now())))),
+            CLAIM_USES => Box::pin(async move {
+                put(&self.above, type_id, body, ABOVE_WITHIN).await.map_err(|error| error.to_string())
+            }),
+            _ => self.next.answer(from, type_id, body),
+        }
+    }
+}
+
+/// The store's datasets, with its items at their retail prices of now. For scales, shelf labels and menus.
+///
+/// A price that a document changes has no new item version, so the generation rises and readers start again.
+pub struct PricedItems {
+    store: StoreId,
+    reader: DatabaseConnection,
+    clock: Clock,
+    datasets: Arc<dyn DatasetSource>,
+    changed: Bell,
+    prices: RwLock<BTreeMap<String, Price>>,
+    generation: AtomicU64,
+    /// What `prices` were computed from, and when the next one begins or ends.
+    read: tokio::sync::Mutex<Option<([u64; 3], Option<NaiveDateTime>)>>,
+}
+
+impl PricedItems {
+    pub fn new(host: &Host, store: StoreId) -> Arc<PricedItems> {
+        Arc::new(PricedItems {
+            store,
+            reader: host.database.reader.clone(),
+            clock: host.clock.clone(),
+            datasets: host.datasets.clone(),
+            changed: host.datasets_changed.clone(),
+            prices: RwLock::default(),
+            generation: AtomicU64::new(0),
+            read: tokio::sync::Mutex::default(),
+        })
+    }
+
+    /// As of the last time that somebody asked for the version of the items.
+    pub fn put_price_on(&self, item: &mut Item) {
+        let prices = self.prices.read().unwrap_or_else(PoisonError::into_inner);
+        item.price = prices.get(&item.code.0).copied().unwrap_or(item.price);
+    }
+
+    async fn refresh(&self) -> Result<(), DbErr> {
+        let mut read = self.read.lock().await;
+        let (at, version) = (self.clock.now(), self.datasets.head(PRICES).await?);
+        let zones = if version > 0 { self.datasets.head(PROMOTIONS).await? } else { 0 };
+        let (now, source) = (at.naive_local(), [version, zones, self.datasets.generation()]);
+        if read.is_some_and(|(known, due)| known == source && due.is_none_or(|due| now < due)) {
+            return Ok(());
+        }
+        let (groups, mut prices, mut due) = (catalogue::rules(&self.reader).await?.groups, BTreeMap::new(), None);
+        let wanted = Wanted { places: &groups.places(&self.store), at, version };
+        catalogue::scan(&self.reader, PRICES, |code, all: ItemPrices| {
+            due = all.moments().filter(|moment| *moment > now).chain(due).min();
+            prices.extend(all.price(wanted, now, PriceKind::Retail).map(|price| (code, price)));
+        })
+        .await?;
+        let is_first = read.replace((source, due)).is_none();
+        let mut known = self.prices.write().unwrap_or_else(PoisonError::into_inner);
+        if std::mem::replace(&mut *known, prices) != *known && !is_first {
+            self.generation.fetch_add(1, Ordering::AcqRel);
+            self.changed.ring();
+        }
+        Ok(())
+    }
+}
+
+impl DatasetSource for PricedItems {
+    fn head(&self, dataset: &'static str) -> BoxFuture<'_, Result<u64, DbErr>> {
+        Box::pin(async move {
+            if dataset == ITEMS {
+                self.refresh().await?;
+            }
+            self.datasets.head(dataset).await
+        })
+    }
+
+    fn changes(&self, dataset: &'static str, after: u64, limit: u64) -> BoxFuture<'_, Result<Vec<Change>, DbErr>> {
+        Box::pin(async move {
+            let mut changes = self.datasets.changes(dataset, after, limit).await?;
+            let prices = self.prices.read().unwrap_or_else(PoisonError::into_inner);
+            for change in changes.iter_mut().filter(|_| dataset == ITEMS) {
+                if let Some((&price, Ok(item))) = prices.get(&change.key).map(|it| (it, from_body(&change.body))) {
+                    change.body = to_body(&Item { price, ..item });
+                }
+            }
+            Ok(changes)
+        })
+    }
+
+    fn generation(&self) -> u64 {
+        self.datasets.generation() + self.generation.load(Ordering::Acquire)
+    }
+}

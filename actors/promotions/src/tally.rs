@@ -1,0 +1,134 @@
+//! What receipts with promotions do at the head office, in the transaction that applies them: they settle their claims,
+//! and add to each promotion's results.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use chrono::NaiveDate;
+use domain::promotion::Use;
+use domain::receipt::ReceiptKind;
+use futures_util::future::BoxFuture;
+use link::apply::{Apply, Outcome, Peer};
+use link::document::Received;
+use messages::v1::document::Document;
+use messages::v1::receipt::Receipt;
+use migrations::writes::Writes;
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Statement};
+use uuid::Uuid;
+
+use crate::{counters, sql};
+
+/// Bodies have the names of their fields, so those without this word need not be decoded again.
+const WORD: &[u8] = b"promotion";
+/// Receipts that an incident names.
+const NAMED_MAX: i64 = 5;
+/// No line of a real receipt is larger, in minor units; sums of millions of such still fit.
+const AMOUNT_MAX: i64 = domain::limits::AMOUNT_MAX.minor();
+
+pub(crate) struct Tally {
+    pub(crate) next: Arc<dyn Apply>,
+}
+
+/// The receipt that a document ends, and whether it was paid.
+fn ended(received: &Received) -> Option<(Receipt, bool)> {
+    memchr::memmem::find(&received.body, WORD)?;
+    match Document::from_body(received.type_id, &received.body).ok()? {
+        Document::ReceiptClosed(receipt) => Some((*receipt, true)),
+        Document::ReceiptCancelled(cancelled) => Some((cancelled.receipt, false)),
+        Document::ReceiptParked(parked) => Some((parked.receipt, false)),
+        _ => None,
+    }
+}
+
+async fn settle(to: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
+    let reported = || receipts.iter().filter_map(|(it, is_paid)| Some((it, it.promotions.as_deref()?, *is_paid)));
+    let uids: Vec<sea_orm::Value> = reported().map(|(receipt, ..)| receipt.uid.to_string().into()).collect();
+    if uids.is_empty() {
+        return Ok(());
+    }
+    let places: Vec<String> = (1..=uids.len()).map(|number| format!("${number}")).collect();
+    let text = format!("SELECT receipt, key FROM promotion_use WHERE receipt IN ({})", places.join(","));
+    let mut held: BTreeSet<(String, String)> = BTreeSet::new();
+    for row in to.query_all_raw(Statement::from_sql_and_values(to.get_database_backend(), text, uids)).await? {
+        held.insert((row.try_get_by_index(0)?, row.try_get_by_index(1)?));
+    }
+    for (receipt, report, _) in reported().filter(|(.., is_paid)| *is_paid) {
+        for used in report.uses.iter().filter(|used| counters::is_well_formed(used)) {
+            held.remove(&(receipt.uid.to_string(), used.key.clone()));
+            confirm(to, receipt, used).await?;
+        }
+    }
+    for (receipt, key) in held {
+        counters::release(to, &receipt, &key).await?;
+    }
+    Ok(())
+}
+
+async fn confirm(to: &DatabaseTransaction, receipt: &Receipt, used: &Use) -> Result<(), DbErr> {
+    let (uid, key) = (receipt.uid.to_string(), used.key.as_str());
+    let is_within = counters::take(to, &uid, used).await?;
+    let place = format!("{}/{}-{}", receipt.store, receipt.till, receipt.sequence);
+    let name = "UPDATE promotion_use SET place = $3 WHERE receipt = $1 AND key = $2";
+    to.execute_raw(sql(to, name, [uid.into(), key.into(), place.as_str().into()])).await?;
+    if is_within {
+        return Ok(());
+    }
+    let others = "SELECT place FROM promotion_use WHERE key = $1 AND place <> '' AND place <> $2 LIMIT $3";
+    let others = to.query_all_raw(sql(to, others, [key.into(), place.as_str().into(), NAMED_MAX.into()])).await?;
+    let others: Vec<String> = others.iter().map(|row| row.try_get_by_index(0)).collect::<Result<_, _>>()?;
+    let others = if others.is_empty() { "a receipt that is still open".to_owned() } else { others.join(", ") };
+    let text = format!(
+        "Receipt {place} took {key} without the head office, past its limit of {}. It was also taken by {others}.",
+        used.max
+    );
+    let note = "INSERT INTO incident (id, at_ms, store, till, kind, text) \
+                VALUES ($1, $2, $3, $4, 'promotion_overused', $5) ON CONFLICT DO NOTHING";
+    let (id, at_ms) = (Uuid::new_v5(&receipt.uid.0, key.as_bytes()), receipt.at.timestamp_millis());
+    let values =
+        [id.into(), at_ms.into(), receipt.store.as_str().into(), i64::from(receipt.till.0).into(), text.into()];
+    to.execute_raw(sql(to, note, values)).await.map(drop)
+}
+
+async fn add_up(to: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
+    let mut sums: BTreeMap<(u32, NaiveDate, &str), [i64; 3]> = BTreeMap::new();
+    for (receipt, _) in receipts.iter().filter(|(_, is_paid)| *is_paid) {
+        let (sign, mut counted) = (if receipt.kind == ReceiptKind::Sale { 1 } else { -1 }, BTreeSet::new());
+        for line in receipt.lines.iter().filter(|line| !line.voided) {
+            for (id, given) in line.promotions() {
+                let [receipts, sales, all] =
+                    sums.entry((id, receipt.business_day, receipt.store.as_str())).or_default();
+                *receipts += i64::from(counted.insert(id) && sign > 0);
+                *sales += sign * line.amount.minor();
+                *all += sign * given.minor().clamp(-AMOUNT_MAX, AMOUNT_MAX);
+            }
+        }
+    }
+    let text = "INSERT INTO sales_promotion (promotion, business_day, store, receipts, sales, given) \
+        VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (promotion, business_day, store) DO UPDATE SET \
+        receipts = sales_promotion.receipts + excluded.receipts, sales = sales_promotion.sales + excluded.sales, \
+        given = sales_promotion.given + excluded.given";
+    let mut writes = Writes::new(to);
+    for ((id, day, store), [receipts, sales, given]) in sums {
+        let values = [i64::from(id).into(), day.into(), store.into(), receipts.into(), sales.into(), given.into()];
+        writes.add(sql(to, text, values)).await?;
+    }
+    writes.flush().await
+}
+
+impl Apply for Tally {
+    fn apply<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        from: &'a Peer,
+        batch: &'a [Received],
+    ) -> BoxFuture<'a, Result<Vec<Outcome>, DbErr>> {
+        Box::pin(async move {
+            let outcomes = self.next.apply(transaction, from, batch).await?;
+            let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == Outcome::Applied);
+            let receipts: Vec<(Receipt, bool)> = applied.filter_map(|(received, _)| ended(received)).collect();
+            settle(transaction, &receipts).await?;
+            add_up(transaction, &receipts).await?;
+            Ok(outcomes)
+        })
+    }
+}

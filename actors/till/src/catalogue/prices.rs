@@ -1,0 +1,82 @@
+//! Promotions and price documents in the catalogue, and items at the prices of one store and moment.
+
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, PoisonError};
+
+use chrono::{DateTime, FixedOffset};
+use domain::ids::{ItemCode, StoreId};
+use domain::money::Money;
+use domain::prices::{ItemPrices, Wanted};
+use domain::promotion::{LineFacts, Rules};
+use messages::v1::catalogue::Item;
+use messages::v1::promotions::rules_of;
+use sea_orm::{ConnectionTrait, DbErr};
+
+use super::{Catalogue, rows};
+use crate::store::statement;
+
+#[derive(Clone, Debug)]
+pub(super) struct Pricing {
+    store: StoreId,
+    at: DateTime<FixedOffset>,
+    version: u64,
+}
+
+/// A row that this version cannot use is logged and skipped, so that the other promotions still run.
+pub(super) async fn rules<C: ConnectionTrait>(db: &C) -> Result<Arc<Rules>, DbErr> {
+    let (rules, unusable) = rules_of(rows::bodies(db, "promotion").await?);
+    if !unusable.is_empty() {
+        tracing::error!(?unusable, "skipping promotions that cannot be read");
+    }
+    Ok(Arc::new(rules))
+}
+
+impl Catalogue {
+    pub fn promotions(&self) -> Arc<Rules> {
+        self.shared.promotions.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// The version of the price documents that it holds; 0 if there are none.
+    pub fn price_version(&self) -> u64 {
+        self.shared.price_version.load(Ordering::Acquire)
+    }
+
+    /// The same catalogue, whose items have the prices that documents up to `version` give them in this store then.
+    #[must_use]
+    pub fn priced_at(&self, store: &StoreId, at: DateTime<FixedOffset>, version: u64) -> Catalogue {
+        let pricing = (version > 0).then(|| Box::new(Pricing { store: store.clone(), at, version }));
+        Catalogue { shared: self.shared.clone(), pricing }
+    }
+
+    async fn with_prices<T>(
+        &self,
+        code: &ItemCode,
+        read: impl FnOnce(&ItemPrices, Wanted<'_>) -> T,
+    ) -> Result<Option<T>, DbErr> {
+        let Some(Pricing { store, at, version }) = self.pricing.as_deref() else { return Ok(None) };
+        let select = statement("SELECT body FROM item_price WHERE key = ?", [code.0.as_str().into()]);
+        let Some(row) = self.reader().query_one_raw(select).await? else { return Ok(None) };
+        let rules = self.promotions();
+        Ok(Some(read(
+            &rows::body(&row, 0)?,
+            Wanted { places: &rules.groups.places(store), at: *at, version: *version },
+        )))
+    }
+
+    pub(super) async fn repriced(&self, mut items: Vec<Item>) -> Result<Vec<Item>, DbErr> {
+        for item in items.iter_mut().filter(|_| self.pricing.is_some()) {
+            self.with_prices(&item.code.clone(), |prices, wanted| prices.put_on(item, wanted)).await?;
+        }
+        Ok(items)
+    }
+
+    /// Notes the item's least, members' and staff prices.
+    pub(crate) async fn note_prices(&self, code: &ItemCode, facts: &mut LineFacts) -> Result<(), DbErr> {
+        self.with_prices(code, |prices, wanted| prices.note_in(facts, wanted)).await.map(drop)
+    }
+
+    /// The pieces and the price, if any of these barcodes of the item has a price of its own.
+    pub(crate) async fn pack(&self, code: &ItemCode, barcodes: &[String]) -> Result<Option<(u32, Money)>, DbErr> {
+        self.with_prices(code, |prices, wanted| prices.pack(barcodes, wanted)).await.map(Option::flatten)
+    }
+}

@@ -1,0 +1,135 @@
+//! The prices of the open receipt: those of the store's documents at the moment it was opened, by the store's clock.
+
+use std::cell::Cell;
+use std::rc::Rc;
+use std::time::Duration;
+
+use chrono::{DateTime, FixedOffset, TimeDelta};
+use domain::barcode::{Reading, Scanned, spellings};
+use domain::item::Item;
+use domain::money::Money;
+use domain::promotion::Promotion;
+use domain::quantity::Quantity;
+use domain::receipt::{LineSource, NewLine};
+use domain::refusal::Refusal;
+use domain::rounding::{line_amount, to_money};
+use link::requests::STORE_TIME;
+use messages::v1::document::AuditKind;
+use messages::v1::till::TillError;
+use runtime::actor::Scope;
+use tokio::time::Instant;
+
+use crate::above::ask;
+use crate::books::{Books, not_read, refused};
+use crate::catalogue::Catalogue;
+use crate::store::Changes;
+use crate::till::Till;
+
+const ASK_TIME_EVERY: Duration = Duration::from_secs(10);
+const ASK_TIME_WITHIN: Duration = Duration::from_secs(2);
+/// Clocks that are closer than this agree: an answer takes time.
+const AGREE_WITHIN: TimeDelta = TimeDelta::seconds(5);
+
+/// Clocks that are set by hand may differ by this much without an alarm.
+const ALARM_FROM: TimeDelta = TimeDelta::minutes(2);
+
+/// How the store's clock differs from the till's, as of its last answer since the till started.
+#[derive(Default)]
+pub(crate) struct StoreClock {
+    /// By how much it is ahead, and its time zone; `None` if the clocks agree.
+    differs: Rc<Cell<Option<(TimeDelta, FixedOffset)>>>,
+    asked: Option<Instant>,
+    is_reported: bool,
+}
+
+impl Books {
+    /// Asks in the background, if anything depends on the answer.
+    pub(crate) fn ask_store_time(&mut self, scope: &Scope<Till>) {
+        let matters = self.catalogue.price_version() > 0 || !self.catalogue.promotions().promotions.is_empty();
+        if !matters || self.store_clock.asked.is_some_and(|at| at.elapsed() < ASK_TIME_EVERY) {
+            return;
+        }
+        self.store_clock.asked = Some(Instant::now());
+        let (above, clock, differs) = (self.above.clone(), self.clock.clone(), self.store_clock.differs.clone());
+        scope.spawn(async move {
+            let before = clock.now();
+            let there: Option<DateTime<FixedOffset>> = ask(above.as_ref(), STORE_TIME, &(), ASK_TIME_WITHIN).await;
+            let here = clock.now();
+            // A clock that was set meanwhile says nothing.
+            if let Some(there) =
+                there.filter(|_| (here - before).abs() < AGREE_WITHIN && here.offset() == before.offset())
+            {
+                let agree = (there - here).abs() < AGREE_WITHIN && there.offset() == here.offset();
+                differs.set((!agree).then_some((there - here, *there.offset())));
+            }
+        });
+    }
+
+    /// Once for each time that the clocks have parted.
+    pub(crate) async fn report_wrong_clock(&mut self) {
+        let behind = self.store_clock.differs.get().map(|(by, _)| by).filter(|by| by.abs() >= ALARM_FROM);
+        let was_reported = std::mem::replace(&mut self.store_clock.is_reported, behind.is_some());
+        if let Some(behind) = behind.filter(|_| !was_reported) {
+            let minutes = format!("{:+}", (30 - behind.num_seconds()).div_euclid(60));
+            let note = self.audit(AuditKind::ClockWrong, minutes, String::new());
+            self.store_clock.is_reported = note.is_some() && self.commit(Changes::default().noting(note)).await.is_ok();
+        }
+    }
+
+    /// A time of this till by the store's clock.
+    pub(crate) fn store_time(&self, at: DateTime<FixedOffset>) -> DateTime<FixedOffset> {
+        let differs = self.store_clock.differs.get();
+        differs.and_then(|(ahead, zone)| Some(at.checked_add_signed(ahead)?.with_timezone(&zone))).unwrap_or(at)
+    }
+
+    /// The catalogue at the prices of the open receipt, or of one that is opened now.
+    pub(crate) fn goods(&self) -> Catalogue {
+        let (at, version) = match self.receipt().map(|receipt| receipt.opening()) {
+            Some(opening) => (opening.at, opening.price_version),
+            None => (self.now(), self.catalogue.price_version()),
+        };
+        self.catalogue.priced_at(&self.settings.store, self.store_time(at), version)
+    }
+
+    /// Whether the till holds any promotion for its store.
+    pub fn has_promotions(&self) -> bool {
+        self.any_promotion(|_| true)
+    }
+
+    fn any_promotion(&self, is_so: impl Fn(&Promotion) -> bool) -> bool {
+        self.catalogue.promotions().of_store(&self.settings.store).any(is_so)
+    }
+
+    /// Notes what the engine needs to know of any new line.
+    pub(crate) async fn note_facts(&self, line: &mut NewLine) -> Result<(), TillError> {
+        if let Some(receipt) = self.receipt().filter(|_| self.any_promotion(|it| it.line_time)) {
+            line.traits.facts.entered_s = (self.now() - receipt.opening().at).num_seconds().try_into().ok();
+        }
+        self.goods().note_prices(&line.code, &mut line.traits.facts).await.map_err(not_read)
+    }
+
+    /// Takes from the scanned code what promotions ask about, and makes the line a pack if the barcode is one's.
+    pub(crate) async fn read_code(&self, item: &Item, line: &mut NewLine, data: &str) -> Result<(), TillError> {
+        let Scanned { text, reading } = Scanned::parse(data);
+        let elements = if let Reading::Elements(elements) = &reading { Some(elements) } else { None };
+        let forms = spellings(elements.and_then(|elements| elements.gtin()).unwrap_or(&text));
+        let facts = &mut line.traits.facts;
+        if self.any_promotion(|it| ["expires", "batch", "barcode"].iter().any(|word| it.asks(word))) {
+            let date = |identifier| elements?.date(identifier, self.now().date_naive());
+            facts.expires = date("17").or_else(|| date("15"));
+            facts.batch = elements.and_then(|elements| elements.get("10")).map(str::to_owned);
+            let known = item.barcodes.iter().find(|own| forms.contains(own));
+            facts.barcode = known.cloned().or_else(|| elements.is_none().then_some(text));
+        }
+        let pack = self.goods().pack(&item.code, &forms).await.map_err(not_read)?;
+        let Some((pieces, price)) = pack.filter(|_| line.source == LineSource::Catalogue) else { return Ok(()) };
+        let quantity = line.quantity.thousandths().checked_mul(pieces.into()).map(Quantity::from_thousandths);
+        let quantity = quantity.filter(|it| *it <= domain::limits::QUANTITY_MAX);
+        let quantity = quantity.ok_or_else(|| refused(Refusal::AmountTooLarge))?;
+        let each: Money =
+            to_money(price.to_decimal() / Quantity::from_thousandths(i64::from(pieces) * 1_000).to_decimal());
+        (line.amount, line.source, facts.is_pack) = (Some(line_amount(price, line.quantity)), LineSource::Label, true);
+        (line.quantity, line.price) = (quantity, each.into());
+        Ok(())
+    }
+}

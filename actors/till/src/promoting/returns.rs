@@ -1,0 +1,47 @@
+//! Returns in a shop that reprices them: the goods that the customer keeps get only the promotions that they earn alone.
+
+use std::collections::BTreeMap;
+
+use domain::money::Money;
+use domain::promotion::{Promotion, Rules};
+use domain::quantity::Quantity;
+use domain::receipt::NewLine;
+use domain::returns::{promoted_of, withhold};
+use messages::v1::receipt::{FoundReceipt, Receipt};
+use messages::v1::settings::SaleRules;
+use messages::v1::till::TillError;
+
+use crate::refunds::earlier_returns;
+use crate::till::Till;
+use crate::wire::sold;
+
+impl Till {
+    /// Lowers the refund of `back`, or raises it by what earlier returns have withheld.
+    pub(crate) async fn reprice_return(&self, found: &FoundReceipt, back: &mut [NewLine]) -> Result<(), TillError> {
+        let (sale, mut lines) = (&found.receipt, sold(found));
+        let taken: Vec<u32> = sale.lines.iter().flat_map(|line| line.promotions()).map(|(id, _)| id).collect();
+        let Some(&first) = taken.first().filter(|_| self.books.section::<SaleRules>().returns_reprice) else {
+            return Ok(());
+        };
+        let returned: Money = lines.iter().map(|line| promoted_of(line, line.returned)).sum();
+        let earlier: Money = earlier_returns(&self.books, found).await?.iter().map(Receipt::promoted).sum();
+        let withheld = (earlier - returned).max(Money::ZERO);
+
+        for line in &mut lines {
+            let now = back.iter().filter(|it| it.of_line == Some(line.line)).map(|it| it.quantity).sum();
+            line.returned = line.returned + now;
+        }
+        let gone: BTreeMap<u32, Quantity> = lines.iter().map(|line| (line.line, line.returned)).collect();
+        let kept: Money = lines.iter().map(|it| promoted_of(it, it.quantity) - promoted_of(it, it.returned)).sum();
+        let all = self.books.catalogue.promotions();
+        // They may have been ended since.
+        let promotions = all.promotions.iter().filter(|it| taken.contains(&it.id));
+        let promotions = promotions.map(|it| Promotion { from: None, until: None, ..it.clone() }).collect();
+        let (rules, basket) = (Rules { promotions, groups: all.groups.clone() }, sale.basket());
+        // If the sale's promotions are gone from the till, the customer keeps what was given.
+        let is_known = rules.apply(&sale.store, &basket).saved() >= sale.promoted();
+        let earned = if is_known { rules.apply(&sale.store, &basket.without(&gone)).saved() } else { kept };
+        withhold(back, (kept - earned).max(Money::ZERO) - withheld, first);
+        Ok(())
+    }
+}

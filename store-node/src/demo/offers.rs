@@ -1,0 +1,26 @@
+//! The promotions of the demonstration's grocery.
+
+use domain::promotion::Promotion;
+use promotions::book::{BookError, State};
+use serde_json::json;
+
+use crate::chain::Chain;
+
+/// A demo that has run before keeps what its visitor has made of them.
+pub(super) async fn publish(chain: &Chain) -> anyhow::Result<()> {
+    let (coffee, chocolate) = (json!({ "items": ["0033"] }), json!({ "items": ["0035"] }));
+    let kit = json!({ "parts": [{ "goods": coffee, "count": 1 }, { "goods": chocolate, "count": 1 }], "by": { "price": "399" } });
+    let all: Vec<Promotion> = serde_json::from_value(json!([
+        { "name": "Yoghurt: 3 for 2", "goods": { "items": ["0006"] }, "offer": { "x_for_y": { "count": 3, "paid": 2 } } },
+        { "name": "Coffee and chocolate for 399", "offer": { "kit": kit } },
+        { "name": "10 % off coffee", "goods": coffee, "offer": { "off": { "percent": "10" } } },
+        { "name": "5 % off from 3,000", "offer": { "threshold": [{ "from": "3000", "percent": "5" }] }, "combine": "stack" },
+    ]))?;
+    let book = chain.hq()?.promotions();
+    if matches!(book.get::<Promotion>(1).await, Err(BookError::Unknown)) {
+        for promotion in all {
+            book.put("demo", promotion, State::Published).await.map_err(|error| anyhow::anyhow!(error.sentence()))?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,90 @@
+//! A chain with the goods of the scenarios, whose script goes on between a test's other steps.
+
+use domain::ids::{StoreId, TillId};
+use domain::promotion::{Promotion, coupon};
+use migrations::scratch;
+use runtime::clock::Clock;
+use serde_json::Value;
+use store_node::chain::{Chain, ChainOptions};
+use store_node::replay::runner::Runner;
+
+use crate::catering::visitor::{PASSWORD, Visitor};
+use crate::sandbox::{FIXTURE, options, parse, unexpected};
+
+pub(super) struct Shop {
+    runner: Runner,
+    /// All of it, since a line takes its place and time from those before.
+    script: String,
+    done: usize,
+    pub(super) store: StoreId,
+    pub(super) folder: tempfile::TempDir,
+}
+
+impl Shop {
+    pub(super) async fn open() -> Shop {
+        Shop::open_with(async |_| {}).await
+    }
+
+    /// The head office is on PostgreSQL if the tests have a server.
+    pub(super) async fn open_on_server() -> Shop {
+        Shop::open_with(async |options| {
+            let address = scratch::address(&options.data, "hq").await;
+            options.databases.extend(address.map(|address| ("hq".to_owned(), address)));
+        })
+        .await
+    }
+
+    pub(super) async fn open_with(fit: impl AsyncFnOnce(&mut ChainOptions)) -> Shop {
+        let (folder, store) = (tempfile::tempdir().expect("a folder"), StoreId::new("S1").expect("a code"));
+        let mut options = options(folder.path(), Clock::by_hand(parse(FIXTURE)[0].at));
+        options.admin_password = Some(PASSWORD.to_owned());
+        fit(&mut options).await;
+        let runner = Runner::new(Chain::start(options).await.expect("the chain starts"), false);
+        let mut shop = Shop { runner, script: String::new(), done: 0, store, folder };
+        shop.run(FIXTURE).await;
+        shop
+    }
+
+    /// Every expectation must be met. Returns the result of the last line, once all linked nodes agree.
+    pub(super) async fn run(&mut self, script: &str) -> Value {
+        self.script = format!("{}\n{script}", self.script);
+        let (operations, mut out) = (parse(&self.script).split_off(self.done), Vec::new());
+        self.done += operations.len();
+        self.runner.run(&operations, &mut out, |_| {}).await.expect("no node fails");
+        let results = serde_json::Deserializer::from_slice(&out).into_iter().collect::<Result<Vec<Value>, _>>();
+        let mut results = results.expect("results are JSON");
+        assert_eq!(unexpected(&results).join("\n"), "", "{script}");
+        results.pop().expect("a result")
+    }
+
+    pub(super) fn chain(&mut self) -> &mut Chain {
+        self.runner.chain()
+    }
+
+    /// One of a printed run.
+    pub(super) async fn coupon(&mut self, promotion: u32, serial: u64) -> String {
+        let book = self.chain().hq().expect("it runs").promotions();
+        coupon::code(&book.get::<Promotion>(promotion).await.expect("it is in the book").0, serial)
+    }
+
+    pub(super) fn paper(&mut self, till: u32) -> String {
+        self.runner.chain().desk(&self.store, TillId(till)).expect("the till runs").printer.paper().join("\n")
+    }
+
+    /// The texts of the head office's incidents.
+    pub(super) async fn incidents(&mut self) -> Vec<String> {
+        let reader = &self.chain().hq().expect("it runs").database().reader;
+        backoffice::incidents::newest(reader, None, 10).await.expect("a list").into_iter().map(|it| it.text).collect()
+    }
+
+    /// At the head office's pages.
+    pub(super) async fn visitor(&mut self, name: &str) -> Visitor {
+        let at = format!("http://{}", self.chain().hq().expect("it runs").addr());
+        Visitor::sign_in(&at, name, PASSWORD).await.expect("a session")
+    }
+
+    pub(super) async fn close(self) -> tempfile::TempDir {
+        self.runner.into_chain().stop().await;
+        self.folder
+    }
+}
