@@ -165,6 +165,18 @@ fn fault_f32_processes_that_start_together_migrate_once_and_share_the_work() {
         let migrations = office.start_together_on_a_new_database(&["one", "two"], "gateway,ingest,root,web").await;
         assert_eq!(migrations, ServerMigrator::migrations().len());
         office.shares_are("one two", [32, 32]).await;
+        // A process that starts can remove the lease by which another has just announced itself.
+        let writer = &office.database.writer;
+        sea_orm::ConnectionTrait::execute_unprepared(writer, "DELETE FROM lease WHERE role LIKE 'ingest/%'")
+            .await
+            .expect("they are removed");
+        super::office::comes("both members", async || {
+            let leases = migrations::lease::all(writer).await.expect("leases");
+            let members = leases.iter().filter(|it| it.role.starts_with("ingest/") && it.left_ms > 0).count();
+            if members == 2 { Ok(()) } else { Err(format!("{leases:?}")) }
+        })
+        .await;
+        office.shares_are("one two", [32, 32]).await;
         let stores = Store::several(&office, "one two", 4).await;
         for store in &stores {
             store.sell(10).await;

@@ -52,10 +52,8 @@ impl Actor for Partitions {
         let writer = &self.database.writer;
         lease::make_table(writer).await.map_err(StartError::new)?;
         lease::forget(writer, MEMBER, FORGOTTEN_AFTER).await.map_err(StartError::new)?;
-        let me = format!("{MEMBER}{}", self.cluster.id());
-        let roles: Vec<String> = (0..PARTITIONS).map(role).chain([me.clone()]).collect();
+        let roles: Vec<String> = (0..PARTITIONS).map(role).collect();
         lease::offer(writer, &roles).await.map_err(StartError::new)?;
-        lease::take(writer, &me, self.cluster.id(), LEASE_LASTS, 1).await.map_err(StartError::new)?;
         let (database, cluster) = (self.database.clone(), self.cluster.clone());
         scope.spawn(async move {
             let mut held_until = Instant::now();
@@ -107,6 +105,12 @@ impl Actor for Partitions {
 async fn look(database: &Database, id: &str) -> Result<Owned, DbErr> {
     let writer = &database.writer;
     let mut held: Vec<Fence> = lease::renew(writer, id, LEASE_LASTS).await?;
+    // Not only at the start: another process may forget this one before its lease is taken, or after a long outage.
+    let me = format!("{MEMBER}{id}");
+    if held.iter().all(|fence| fence.role != me) {
+        lease::offer(writer, std::slice::from_ref(&me)).await?;
+        lease::take(writer, &me, id, LEASE_LASTS, 1).await?;
+    }
     held.retain(|fence| partition(fence).is_some());
     held.sort();
     let all = lease::all(writer).await?;
