@@ -1,13 +1,14 @@
 //! Offers as shops print them, typed into the page in a browser, published, and bought at a till.
 //!
 //! A line of `leaflets.txt` has the offer, its kind, the fields, the basket, and its cost as computed by hand. A field is
-//! `name=text`, `row.name=text` in a table, or a box to tick in brackets.
+//! `name=text`, `row.name=text` in a table, or a box to tick in brackets. The short run takes ten of them.
 
 use serde_json::{Value, json};
 
 use super::shop::Shop;
 use crate::catering::browser::Browser;
 use crate::catering::visitor::PASSWORD;
+use crate::effort;
 use crate::sandbox::in_system;
 
 /// Code, name, price, group.
@@ -87,7 +88,7 @@ fn thirty_offers_cost_what_their_leaflets_say() {
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
         let offers: Vec<Vec<&str>> = include_str!("leaflets.txt").lines().map(|it| it.split(" | ").collect()).collect();
         assert_eq!(offers.len(), 30);
-        for (id, offer) in (1..).zip(offers) {
+        for (id, offer) in (1..).zip(effort::some_of(&offers, 10)) {
             let [name, kind, fields, basket, cost] = offer[..] else { panic!("not five columns: {offer:?}") };
             println!("{name}");
             browser.click(&format!("a[href$='kind={kind}']")).await;

@@ -6,7 +6,6 @@ use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSett
 use domain::ids::{StoreId, TillId};
 use domain::promotion::Promotion;
 use domain::quantity::Quantity;
-use messages::v1::till::TillCommand;
 use promotions::book::State;
 use restaurant::bill;
 use serde_json::{Value, json};
@@ -43,11 +42,7 @@ fn a_drink_that_was_ordered_in_the_happy_hour_is_cheaper_whenever_it_is_paid() {
         let (open, words) = (cafe.order(1, order), restaurant::words(Default::default()));
         let (slip, rows) =
             (bill::pre_bill(&open.head, &open.checks[0], &words), bill::parts(&open.checks[0], &words, true));
-        let (articles, total) = ((1..).zip(&rows[0]).map(bill::article).collect(), bill::total(&rows[0]));
-        let label = words.say("bill-promoted");
-        cafe.key(1, TillCommand::PrintBill { slip, articles, total, label, language: "en".to_owned() })
-            .await
-            .expect("it is printed");
+        cafe.key(1, bill::with_promotions(slip, &rows[0], &words)).await.expect("it is printed");
         let paper = cafe.chain.desk(&cafe.store, TillId(1)).expect("the till runs").printer.paper();
         let has = |left: &str, right: &str| paper.iter().any(|row| row.starts_with(left) && row.ends_with(right));
         assert!(has("Happy hour", "-90.00") && has(&words.say("bill-promoted"), "735.00"), "{paper:#?}");

@@ -12,12 +12,14 @@ const THREE_FOR_TWO: &str = r#"
 
 #[test]
 fn retail_s15_the_free_one_of_three_is_spread_and_no_line_is_zero_at_the_fiscal_device() {
-    check_and(THREE_FOR_TWO, async |chain| {
+    check_and(&format!(r#"{THREE_FOR_TWO}{{"do":"reprint","sequence":1}}"#), async |chain| {
         let (store, till) = chain.tills().remove(0);
         let documents = chain.emulator(&store, till).expect("a device").documents();
         let amounts: Vec<String> =
             documents.iter().flat_map(|it| &it.lines).map(|line| line.amount.to_string()).collect();
         assert_eq!(amounts, ["94.94", "79.12", "204.93"]);
+        let paper = chain.desk(&store, till).expect("a till").printer.paper();
+        assert_eq!(paper.iter().filter(|row| row.trim() == "3 for 2").count(), 3, "{paper:#?}");
     });
 }
 
@@ -158,6 +160,7 @@ fn a_cashier_discounts_what_promotions_leave_and_a_changed_price_takes_none() {
 fn a_tender_or_points_make_it_cheaper_only_if_the_customer_pays_so() {
     check(
         r#"
+{"do":"settings","section":"loyalty","value":{"programmes":[{"asset":1,"name":"Points","from":"2026-01-01"}]}}
 {"do":"account","card":"7000000001","opening":{"points":"500"}}
 {"do":"promotion","name":"By card","offer":{"threshold":[{"from":"0","percent":"5"}]},"when":"tender card","combine":"stack"}
 {"do":"promotion","name":"For points","goods":{"items":["COFFEE"]},"offer":{"price":"250.00"},"when":"points 50"}

@@ -109,3 +109,15 @@ fn every_text_that_is_named_is_written() {
     }
     none(findings);
 }
+
+#[test]
+fn every_mistake_in_a_promotion_or_a_price_document_has_a_text() {
+    let mut files = ["promotion.rs", "prices.rs"].map(|name| root().join("actors/domain/src").join(name)).to_vec();
+    for folder in ["actors/domain/src/promotion", "actors/promotions/src"] {
+        sources_below(&root().join(folder), &mut files);
+    }
+    let (words, sources) = (promotions::words(Default::default()), files.iter().map(fs::read_to_string));
+    let sources = sources.collect::<Result<String, _>>().expect("sources");
+    let keys = sources.split('"').filter(|literal| literal.starts_with("bad-"));
+    none(keys.filter(|key| words.find(key).is_none()).map(|key| format!("nobody has written the text \"{key}\"")));
+}

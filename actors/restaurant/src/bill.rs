@@ -8,7 +8,7 @@ use domain::promotion::{Article, LineFacts};
 use domain::quantity::Quantity;
 use domain::rounding;
 use domain::vat::VatRate;
-use messages::v1::till::Slip;
+use messages::v1::till::{Slip, TillCommand};
 use rust_decimal::Decimal;
 use web::texts::Words;
 
@@ -183,6 +183,18 @@ pub fn article((line, row): (u32, &BillRow)) -> Article {
         is_discountable: row.is_discountable && row.discount.is_zero(),
         facts: LineFacts { ordered: row.ordered, ..LineFacts::default() },
         ..Article::new(line, row.code.clone(), row.price.into(), row.quantity)
+    }
+}
+
+/// For a till to print `slip`, and below it what promotions take off these rows.
+pub fn with_promotions(slip: Slip, rows: &[BillRow], words: &Words) -> TillCommand {
+    let (label, language) = (words.say("bill-promoted"), words.language().code().to_owned());
+    TillCommand::PrintBill {
+        slip,
+        articles: (1..).zip(rows).map(article).collect(),
+        total: total(rows),
+        label,
+        language,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Keeps the open sale's promotions up to date after every command, and writes down why before it is paid.
 
 mod coupons;
-mod returns;
+pub(crate) mod returns;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -19,6 +19,7 @@ use crate::books::{Books, not_read, refused};
 use crate::finding::{ask_above, sale};
 use crate::participants::Moment;
 use crate::paying::SEEN_ON_SLIP;
+use crate::promoting::returns::withheld;
 use crate::returns::still_returnable;
 use crate::store::{self, Changes};
 use crate::till::Till;
@@ -99,7 +100,9 @@ pub(crate) async fn refundable(books: &Books, found: &FoundReceipt) -> Result<Re
     let payment = |paid: &v1::Tender| Tender { proof: paid.proof.clone(), ..Tender::new(paid.tender, paid.amount) };
     let mut left = Refundable::new(sale.tenders.iter().filter(can_take).map(payment), sale.change);
     let mut unexplained: Money = sold(found).iter().map(|line| line.up_to(line.returned, line.amount)).sum();
-    for paid in earlier_returns(books, found).await?.iter().flat_map(|earlier| &earlier.tenders) {
+    let returns = earlier_returns(books, found).await?;
+    unexplained -= withheld(found, &returns);
+    for paid in returns.iter().flat_map(|earlier| &earlier.tenders) {
         left.deduct(Some(paid.tender), paid.amount);
         unexplained -= paid.amount;
     }

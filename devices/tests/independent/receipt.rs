@@ -173,7 +173,9 @@ async fn a_drawer_opens_while_nothing_can_be_printed() {
         assert_eq!(peer.driver("escpos").open_drawer(DrawerPin::Two).await, Ok(()), "{fault}");
         let (came_out, _) = peer.end().await;
         let opened = json!(["drawer.opened", { "pin": 2, "on_time_ms": on_time_ms }]);
-        assert_eq!(came_out["events"], json!([&on_connection()[..], &[opened]].concat()), "{fault}");
+        // A printer that stands still reads only real-time commands.
+        let skipped = on_connection().into_iter().filter(|_| fault == "paper-near-end");
+        assert_eq!(came_out["events"], Value::from_iter(skipped.chain([opened])), "{fault}");
     }
 }
 

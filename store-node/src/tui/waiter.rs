@@ -265,12 +265,7 @@ impl Waiter {
                 let (slip, rows) = (bill::pre_bill(&order.head, check, &words), bill::parts(check, &words, true));
                 self.tell("done-pre-bill");
                 return Some(Effect::Print(match &rows[..] {
-                    [rows] => {
-                        let (articles, label) =
-                            ((1..).zip(rows).map(bill::article).collect(), words.say("bill-promoted"));
-                        let language = self.language.code().to_owned();
-                        TillCommand::PrintBill { slip, articles, total: bill::total(rows), label, language }
-                    }
+                    [rows] => bill::with_promotions(slip, rows, &words),
                     _ => TillCommand::PrintSlip(slip),
                 }));
             }

@@ -7,6 +7,12 @@ use web::page::Ground;
 use web::texts::{Language, Words};
 
 fn keys_in(path: &Path) -> Vec<String> {
+    // Their texts are in the crate `promotions`, where the house rules look for them.
+    if path.file_stem().is_some_and(|name| name == "promotion" || name == "prices")
+        && path.to_string_lossy().contains("../domain")
+    {
+        return Vec::new();
+    }
     if path.is_dir() {
         return path.read_dir().unwrap().flat_map(|entry| keys_in(&entry.unwrap().path())).collect();
     }

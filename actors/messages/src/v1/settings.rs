@@ -181,7 +181,6 @@ pub struct SaleRules {
     /// Days after which a sale cannot be returned; zero: no limit.
     pub return_days_max: u32,
     /// A partial return withholds the promotions that the goods which are kept would not have got alone.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub returns_reprice: bool,
 }
 

@@ -15,6 +15,12 @@ use crate::refunds::earlier_returns;
 use crate::till::Till;
 use crate::wire::sold;
 
+/// What these returns of a sale have kept back for promotions that the rest of it no longer earns.
+pub(crate) fn withheld(found: &FoundReceipt, returns: &[Receipt]) -> Money {
+    let returned: Money = sold(found).iter().map(|line| promoted_of(line, line.returned)).sum();
+    (returns.iter().map(Receipt::promoted).sum::<Money>() - returned).max(Money::ZERO)
+}
+
 impl Till {
     /// Lowers the refund of `back`, or raises it by what earlier returns have withheld.
     pub(crate) async fn reprice_return(&self, found: &FoundReceipt, back: &mut [NewLine]) -> Result<(), TillError> {
@@ -23,9 +29,7 @@ impl Till {
         let Some(&first) = taken.first().filter(|_| self.books.section::<SaleRules>().returns_reprice) else {
             return Ok(());
         };
-        let returned: Money = lines.iter().map(|line| promoted_of(line, line.returned)).sum();
-        let earlier: Money = earlier_returns(&self.books, found).await?.iter().map(Receipt::promoted).sum();
-        let withheld = (earlier - returned).max(Money::ZERO);
+        let withheld = withheld(found, &earlier_returns(&self.books, found).await?);
 
         for line in &mut lines {
             let now = back.iter().filter(|it| it.of_line == Some(line.line)).map(|it| it.quantity).sum();

@@ -202,6 +202,14 @@ pub(super) static FIELDS: &[(&str, Field)] = &[
     ("line.price", Field::Line(|s, line| s.words.figure(line.unit_price))),
     ("line.cost", Field::Line(|s, line| s.words.figure(line.amount + line.discount))),
     ("line.discount", Field::Line(|s, line| s.words.money_if_any(line.discount))),
+    (
+        "line.promotions",
+        Field::Line(|s, line| {
+            let considered = || s.receipt.promotions.iter().flat_map(|report| &report.considered);
+            let names = line.promotions().filter_map(|(id, _)| considered().find(|it| it.promotion == id));
+            names.map(|it| it.name.as_str()).filter(|name| !name.is_empty()).collect::<Vec<_>>().join(", ")
+        }),
+    ),
     ("line.points", Field::Line(|s, line| s.words.money_if_any(line.points))),
     ("line.amount", Field::Line(|s, line| s.words.figure(line.amount))),
     ("line.rate", Field::Line(|s, line| s.words.rate(line.vat_rate))),
