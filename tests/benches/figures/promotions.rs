@@ -28,14 +28,14 @@ const SHIFTS: &str = "INSERT INTO shift (store, till, shift, business_day, opera
     SELECT DISTINCT store, till, shift, business_day, '7', 0, 0 FROM receipt WHERE true ON CONFLICT DO NOTHING";
 const RECEIPTS: [u64; 2] = [10_000, 100_000];
 
-/// Of all kinds, over a range of `items`: most name ten items, a fifth a group, and one in fifty all goods.
+/// Of all kinds, over a range of `items`: most name ten items, a fifth a group, and five all goods.
 fn rules(items: u32) -> Rules {
     let promotion = |id: u32| {
         let some = |from: u32| json!({ "items": (0..10).map(|nth| format!("{:05}", (from * 37 + nth * 101) % items)).collect::<Vec<_>>() });
         let (percent, parts) =
             ((5 + id % 30).to_string(), [id, id + 1].map(|at| json!({ "goods": some(at), "count": 1 })));
         let offer = match id % 7 {
-            _ if id.is_multiple_of(50) => json!({ "threshold": [{ "from": (id * 10).to_string(), "percent": "2" }] }),
+            _ if id.is_multiple_of(100) => json!({ "threshold": [{ "from": (id * 10).to_string(), "percent": "2" }] }),
             0 => json!({ "price": "19.90" }),
             1 => json!({ "off": { "percent": percent } }),
             2 => json!({ "steps": [{ "from": "2", "by": { "percent": percent } }] }),
@@ -45,7 +45,7 @@ fn rules(items: u32) -> Rules {
             _ => json!({ "gift": { "count": 2, "gift": some(id + 1) } }),
         };
         let (goods, combine) = match id {
-            _ if id.is_multiple_of(50) => (json!({}), "stack"),
+            _ if id.is_multiple_of(100) => (json!({}), "stack"),
             _ if id.is_multiple_of(5) => (json!({ "groups": [format!("G{}", id / 5 % GROUPS)] }), "best_price"),
             _ => (some(id), "best_price"),
         };

@@ -5,11 +5,13 @@
 //! search is exact while few sets compete for the same pieces. Past its budget it keeps the most promising ways.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::ops::Range;
 
 use super::deal::Fine;
 
-/// Ways that are kept, over all pieces: some tens of milliseconds.
-const WAYS_MAX: usize = 60_000;
+/// Ways that are tried, over all pieces: a few milliseconds.
+const TRIES_MAX: usize = 100_000;
 const WAYS_AT_ONCE: std::ops::RangeInclusive<usize> = 4..=2_048;
 
 /// A kind of set.
@@ -22,13 +24,26 @@ pub(super) struct Shape {
 /// A part of a shape, by their indexes.
 pub(super) type Slot = (usize, usize);
 
-#[derive(Clone)]
+/// The way before a piece, and where the piece went.
+type Step = (usize, Option<Slot>);
+
 struct Way {
     /// For each part, the pieces that it has got. Without a limit, whole sets are not counted.
     filled: Vec<u32>,
+    /// The [`digest`] of `filled`.
+    key: u64,
     gain: Fine,
-    /// The way before the piece, and where the piece went.
-    step: (usize, Option<Slot>),
+}
+
+/// Of counts that begin at `first`. Digests of stretches add up, so a step need not read or copy the whole of a way. If
+/// two ways ever had the same one, a combination would be missed, alike on every node.
+fn digest(first: usize, filled: &[u32]) -> u64 {
+    let weight = |at: usize| {
+        let mixed = (at as u64 + 1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+        let mixed = (mixed ^ mixed >> 30).wrapping_mul(0xBF58_476D_1CE4_E5B9);
+        (mixed ^ mixed >> 27).wrapping_mul(0x94D0_49BB_1331_11EB) ^ mixed >> 31
+    };
+    (first..).zip(filled).fold(0, |sum: u64, (at, count)| sum.wrapping_add(weight(at).wrapping_mul((*count).into())))
 }
 
 /// `fits` has the slots into which each piece may go. `gain` is asked with a piece, its slot and its place in the part.
@@ -38,8 +53,8 @@ pub(super) fn best(
     fits: &[Vec<Slot>],
     gain: impl Fn(usize, Slot, u32) -> Fine,
 ) -> (Vec<Option<Slot>>, bool) {
-    let ways_max = (WAYS_MAX / fits.iter().filter(|slots| !slots.is_empty()).count().max(1))
-        .clamp(*WAYS_AT_ONCE.start(), *WAYS_AT_ONCE.end());
+    let choices: usize = fits.iter().filter(|slots| !slots.is_empty()).map(|slots| slots.len() + 1).sum();
+    let ways_max = (TRIES_MAX / choices.max(1)).clamp(*WAYS_AT_ONCE.start(), *WAYS_AT_ONCE.end());
     // Shapes that share no piece, not even through others, are searched apart.
     let mut family: Vec<usize> = (0..shapes.len()).collect();
     for slots in fits {
@@ -74,7 +89,7 @@ struct Search<'a> {
     /// For each part, the pieces that are still to come.
     left: Vec<u32>,
     ways: Vec<Way>,
-    steps: Vec<Vec<(usize, Option<Slot>)>>,
+    steps: Vec<Vec<Step>>,
 }
 
 impl<'a> Search<'a> {
@@ -87,46 +102,76 @@ impl<'a> Search<'a> {
             }
             left[first[shape] + part] += 1;
         }
-        let ways = vec![Way { filled: vec![0; left.len()], gain: 0, step: (0, None) }];
+        let ways = vec![Way { filled: vec![0; left.len()], key: 0, gain: 0 }];
         Search { shapes, first, left, ways, steps: Vec::new() }
     }
 
     /// Returns whether all ways were kept.
     fn take(&mut self, slots: &[Slot], gain: impl Fn(Slot, u32) -> Fine, ways_max: usize) -> bool {
         slots.iter().for_each(|(shape, part)| self.left[self.first[*shape] + part] -= 1);
-        let mut next = Vec::new();
+        let mut shapes: Vec<usize> = slots.iter().map(|(shape, _)| *shape).collect();
+        shapes.dedup();
+        let mut next = self.tries(slots, &shapes, gain);
         // Of equal ways the first is kept, so one more piece leaves the sets of the earlier ones as they are.
-        for slot in std::iter::once(None).chain(slots.iter().copied().map(Some)) {
-            for (index, way) in self.ways.iter().enumerate() {
-                let mut way = Way { step: (index, slot), ..way.clone() };
-                if let Some((shape, part)) = slot {
-                    let filled = &mut way.filled[self.first[shape] + part];
-                    way.gain += gain((shape, part), *filled % self.shapes[shape].counts[part]);
-                    *filled += 1;
-                }
-                if slots.iter().all(|(shape, _)| self.can_end(*shape, &mut way.filled)) {
-                    next.push(way);
-                }
-            }
-        }
-        next.sort_by(|a, b| (&a.filled, Reverse(a.gain)).cmp(&(&b.filled, Reverse(b.gain))));
-        next.dedup_by(|later, earlier| later.filled == earlier.filled);
+        next.sort_unstable_by_key(|&(key, gain, (way, slot))| (key, Reverse(gain), slot, way));
+        next.dedup_by_key(|(key, ..)| *key);
         let is_exact = next.len() <= ways_max;
         if !is_exact {
             // The first has no open set, so that there is always a way to end.
-            next[1..].sort_by_key(|way| Reverse(way.gain));
+            next[1..].sort_unstable_by_key(|&(key, gain, _)| (Reverse(gain), key));
             next.truncate(ways_max);
         }
-        self.steps.push(next.iter().map(|way| way.step).collect());
-        self.ways = next;
+        let made = |&(key, gain, (before, slot)): &(u64, Fine, Step)| {
+            let mut filled = self.ways[before].filled.clone();
+            slot.into_iter().for_each(|(shape, part)| filled[self.first[shape] + part] += 1);
+            for &shape in &shapes {
+                self.can_end(shape, &mut filled[self.parts(shape)]);
+            }
+            Way { filled, key, gain }
+        };
+        self.ways = next.iter().map(made).collect();
+        self.steps.push(next.iter().map(|(.., step)| *step).collect());
         is_exact
     }
 
-    /// Whether the open sets of a shape can still be completed. Forgets what no longer matters about it.
+    /// The key and the gain of each step after which the open sets of `shapes`, those of the slots, can still end.
+    fn tries(&self, slots: &[Slot], shapes: &[usize], gain: impl Fn(Slot, u32) -> Fine) -> Vec<(u64, Fine, Step)> {
+        let (mut tries, mut own, mut gains) = (Vec::new(), Vec::new(), BTreeMap::new());
+        for (index, way) in self.ways.iter().enumerate() {
+            // What the piece changes of the key in one shape, if it goes into this part or into none.
+            let mut change = |shape: usize, part: Option<usize>| {
+                let (first, before) = (self.first[shape], &way.filled[self.parts(shape)]);
+                before.clone_into(&mut own);
+                part.into_iter().for_each(|part| own[part] += 1);
+                self.can_end(shape, &mut own).then(|| digest(first, &own).wrapping_sub(digest(first, before)))
+            };
+            let outside: Vec<(usize, Option<u64>)> = shapes.iter().map(|&shape| (shape, change(shape, None))).collect();
+            let key_without = |skipped: Option<usize>| {
+                let mut others = outside.iter().filter(|(shape, _)| Some(*shape) != skipped);
+                others.try_fold(way.key, |key, (_, change)| Some(key.wrapping_add((*change)?)))
+            };
+            tries.extend(key_without(None).map(|key| (key, way.gain, (index, None))));
+            for &slot @ (shape, part) in slots {
+                let Some((key, change)) = key_without(Some(shape)).zip(change(shape, Some(part))) else { continue };
+                let place = way.filled[self.first[shape] + part] % self.shapes[shape].counts[part];
+                let more = *gains.entry((slot, place)).or_insert_with(|| gain(slot, place));
+                tries.push((key.wrapping_add(change), way.gain + more, (index, Some(slot))));
+            }
+        }
+        tries
+    }
+
+    fn parts(&self, shape: usize) -> Range<usize> {
+        self.first[shape]..self.first[shape] + self.shapes[shape].counts.len()
+    }
+
+    /// Whether the open sets of a shape, whose parts have `filled`, can still be completed. Forgets what no longer
+    /// matters about it.
     fn can_end(&self, shape: usize, filled: &mut [u32]) -> bool {
-        let Shape { counts, sets_max } = &self.shapes[shape];
-        let parts = self.first[shape]..self.first[shape] + counts.len();
-        let (filled, left) = (&mut filled[parts.clone()], &self.left[parts]);
+        if filled.iter().all(|count| *count == 0) {
+            return true;
+        }
+        let (Shape { counts, sets_max }, left) = (&self.shapes[shape], &self.left[self.parts(shape)]);
         let begun = filled.iter().zip(counts).map(|(filled, count)| filled.div_ceil(*count)).max().unwrap_or(0);
         let can_end = (0..counts.len()).all(|part| begun * counts[part] <= filled[part] + left[part]);
         if sets_max.is_none() || left.iter().all(|left| *left == 0) {
