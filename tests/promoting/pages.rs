@@ -141,6 +141,8 @@ fn prices_are_pasted_for_a_zone_and_rounded_to_an_ending() {
             |rows| [("do", "save"), ("name", "June"), ("rows", rows), ("ending", "0.90"), ("stores", "North")];
         let twice = admin.post("/price-documents/0", &document("MILK; 90\nMilk; 91")).await;
         has(&twice.expect_err("one price an item"), &["MILK stands twice"]);
+        let unpriced = admin.post("/price-documents/0", &document("MILK; n/a\nBAG; 9")).await;
+        has(&unpriced.expect_err("it is no heading"), &["“n/a”"]);
         let pasted = "Item\tPrice\r\n4600000000015\t94,10\r\nCoffee\t1 299,00\r\nDairy\t+5%\r\n";
         admin.post("/price-documents/0", &document(pasted)).await.expect("it is saved");
         has(&admin.page("/price-documents/1").await, &["Milk 89.90 94.90", "349.00 1 299.90", "80.00 84.90"]);

@@ -127,7 +127,7 @@ fn read(path: &Path) -> anyhow::Result<File> {
         promotion.id = if promotion.id == 0 { free.next().unwrap_or(0) } else { promotion.id };
         promotion.complete(None);
         let name = &promotion.name;
-        promotion.check().map_err(|mistake| anyhow::anyhow!("\"{name}\": {}", BookError::from(mistake).sentence()))?;
+        promotion.check().map_err(|mistake| anyhow::anyhow!("{name:?}: {}", BookError::from(mistake).sentence()))?;
     }
     Ok(file)
 }

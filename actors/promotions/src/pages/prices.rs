@@ -84,23 +84,21 @@ fn rows_of(words: &Words, cells: &[&str], meant: Meant, ending: Option<Money>) -
 
 async fn read(book: &Book, words: &Words, id: u32, sent: &Filled) -> Result<PriceDocument, BookError> {
     let cells = |line| typed::list(line, &[';', '\t']).collect::<Vec<&str>>();
-    let mut lines: Vec<Vec<&str>> = text(sent, "rows").lines().map(cells).filter(|cells| !cells.is_empty()).collect();
-    // The heading of a spreadsheet.
-    if lines
-        .first()
-        .is_some_and(|cells| cells.get(1).is_some_and(|price| !price.contains(|it: char| it.is_ascii_digit())))
-    {
-        lines.remove(0);
-    }
-    check_count("rows", lines.len(), ROWS_MAX)?;
+    let lines: Vec<Vec<&str>> = text(sent, "rows").lines().map(cells).filter(|cells| !cells.is_empty()).collect();
+    check_count("rows", lines.len().saturating_sub(1), ROWS_MAX)?;
     let names: Vec<&str> = lines.iter().map(|cells| cells[0]).filter(|name| goods::group_in(name).is_none()).collect();
     let groups: Vec<&str> = lines.iter().filter_map(|cells| goods::group_in(cells[0])).collect();
     let known = catalogue::look_up(&book.database.reader, &names, &groups).await?;
     let ending = text(sent, "ending").parse::<Money>().ok().filter(|ending| ENDINGS.contains(&ending.minor()));
     let mut rows = Vec::new();
-    for cells in &lines {
+    for (nth, cells) in lines.iter().enumerate() {
         let found =
             goods::group_in(cells[0]).map_or_else(|| known.meant(cells[0], false), |group| known.meant(group, true));
+        let has_no_price = cells.get(1).is_some_and(|price| !price.contains(|it: char| it.is_ascii_digit()));
+        // The heading of a spreadsheet.
+        if nth == 0 && has_no_price && found.items.is_empty() && found.members.is_empty() {
+            continue;
+        }
         rows.extend(rows_of(words, cells, found, ending)?);
         check_count("rows", rows.len(), ROWS_MAX)?;
     }
