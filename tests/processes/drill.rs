@@ -111,6 +111,7 @@ fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() 
         let shop = Shop::new();
         let [Location::File(store_file), Location::File(hq_file)] = shop.databases() else { panic!("they are files") };
         let till_file = shop.till_file(TillId(1));
+        let catalogue_file = till_file.with_file_name("catalogue.sqlite");
         use_earlier(true);
         let (hq, store) = shop.start().await;
         let counter = shop.counter(TillId(1)).await;
@@ -122,7 +123,7 @@ fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() 
         till.leave().await;
         store.kill();
         hq.kill();
-        for file in [hq_file, store_file, &till_file] {
+        for file in [hq_file, store_file, &till_file, &catalogue_file] {
             keep(file).await;
         }
         use_earlier(false);
@@ -134,6 +135,7 @@ fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() 
         till.leave().await;
         use_earlier(true);
         go_back(&till_file);
+        go_back(&catalogue_file);
         let mut till = shop.till(&counter);
         till.sell(3).await;
         shop.hq_has(3).await;
