@@ -116,7 +116,7 @@ pub enum Refusal {
     MarkTwice,
     #[error("this coupon or code is on the receipt already")]
     CouponTwice,
-    #[error("this is no coupon of ours, or it was misread")]
+    #[error("coupon not recognised: check the code and scan again")]
     CouponUnknown,
     #[error("this promotion is not running in this store now")]
     CouponNotNow,

@@ -1,5 +1,5 @@
 //! A gift: "buy two packs of coffee, get a mug". The gift is scanned like any goods, and its price is spread over the
-//! set, so that whoever returns the coffee does not keep the mug for nothing.
+//! set, so a customer who returns the coffee does not get the mug for free.
 
 use super::*;
 use crate::money::Money;
