@@ -19,6 +19,7 @@ mod saved_files;
 mod scenarios;
 mod schemes;
 mod set_retail;
+mod stocking;
 mod store_pages;
 mod supervision;
 mod ticketing;

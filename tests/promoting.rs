@@ -6,4 +6,4 @@ mod coupons;
 mod leaflets;
 mod pages;
 mod products;
-mod shop;
+pub(crate) mod shop;

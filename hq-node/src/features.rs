@@ -8,7 +8,9 @@ use backoffice::now::{TradePorts, TradeWatch};
 use backoffice::pages::Trade;
 use dataserver::commands::CatalogueCommand;
 use exchange::commands::{ExchangeCommand, Opened};
+use exchange::formats::commerceml;
 use exchange::settings::Settings as Partners;
+use futures_util::FutureExt;
 use link::bell::Bell;
 use messages::v1::exchange::Intake;
 use migrations::database::{Database, Location};
@@ -22,6 +24,7 @@ use processing::root_side::{RootAnswers, RootTicks};
 use processing::turn::Queue;
 use program::feature::{Feature, Grown, Host, Links};
 use program::office::{self, Office};
+use promotions::book::{Book, State};
 use runtime::spec::{ChildSpec, StartError, Strategy};
 
 use crate::intake::{ChainWriters, Writers};
@@ -36,6 +39,7 @@ pub fn all() -> Vec<Feature<Ground>> {
         Feature::new(catalogue).commands::<CatalogueCommand>(),
         Feature::new(|host, ground: &Ground| promotions::grow(host, ground.published.clone()))
             .commands::<promotions::commands::Command>(),
+        Feature::new(stock_ledger).commands::<stock::commands::Command>(),
         Feature::new(accounts).commands::<AccountsCommand>().section::<AccountsPort>("accounts_port"),
         Feature::new(partners).commands::<ExchangeCommand<AtOffice>>().section::<Partners>("exchange"),
         Feature::new(licensing).commands::<licence::commands::Command>(),
@@ -70,6 +74,18 @@ fn catalogue(host: &mut Host, ground: &Ground) -> Grown {
     let (pages, importer) = dataserver::tree::grow(host, ground.published.clone(), Arc::new(stores));
     ground.importer.get_or_init(|| importer);
     Ok(Some(pages))
+}
+
+/// Prices by margin become drafts of price documents, and the accountant's XML is written by the exchange.
+fn stock_ledger(host: &mut Host, ground: &Ground) -> Grown {
+    // A draft is not published, so nobody needs to hear of it.
+    let book = Book::new(host.database.clone(), host.clock.clone(), Vec::new());
+    let draft_prices = move |who: String, prices| {
+        let book = book.clone();
+        async move { book.put(&who, prices, State::Draft).await.map_err(|error| error.sentence()) }.boxed()
+    };
+    let ports = stock::Ports { draft_prices: Arc::new(draft_prices), commerceml: commerceml::stock_documents };
+    stock::grow(host, ports, ground.settings.does(ProcessRole::Root))
 }
 
 /// The exchange works in a process that may keep the accounts, since partners send customers too.

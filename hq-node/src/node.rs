@@ -181,6 +181,11 @@ impl HqNode {
         self.site().ground::<promotions::book::Book>().expect("a head office has promotions").clone()
     }
 
+    /// Its stock ledger.
+    pub fn stock(&self) -> stock::Stock {
+        stock::Stock::new(self.database.clone(), self.site().clock.clone())
+    }
+
     /// Let a store link with `token`.
     pub async fn admit_store(&self, store: &domain::ids::StoreId, token: &str) -> anyhow::Result<()> {
         let peer = Peer { name: store.as_str().to_owned(), role: PeerRole::Store };

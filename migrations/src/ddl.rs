@@ -15,11 +15,14 @@ pub(crate) fn key(columns: &[&'static str]) -> IndexCreateStatement {
     index
 }
 
-/// Run statements in order, with `{BYTES}` replaced by the backend's binary type.
+/// Run statements in order, with `{BYTES}` replaced by the backend's binary type. `{BY_KEY}` after a table makes SQLite
+/// keep its rows in the order of their key.
 pub(crate) async fn execute(manager: &SchemaManager<'_>, statements: &[&str]) -> Result<(), DbErr> {
-    let bytes = if manager.get_database_backend() == sea_orm::DbBackend::Postgres { "BYTEA" } else { "BLOB" };
+    let is_postgres = manager.get_database_backend() == sea_orm::DbBackend::Postgres;
+    let (bytes, by_key) = if is_postgres { ("BYTEA", "") } else { ("BLOB", "WITHOUT ROWID") };
     for statement in statements {
-        manager.get_connection().execute_unprepared(&statement.replace("{BYTES}", bytes)).await?;
+        let statement = statement.replace("{BYTES}", bytes).replace("{BY_KEY}", by_key);
+        manager.get_connection().execute_unprepared(&statement).await?;
     }
     Ok(())
 }

@@ -6,10 +6,12 @@
 //! Must never: hold a trigger, a database's own sequence, or a rule of the shop.
 
 pub mod backup;
+pub mod bulk;
 pub mod copies;
 pub mod database;
 mod ddl;
 pub mod entity;
+pub mod incidents;
 pub mod lease;
 pub mod m20261125_backoffice;
 pub mod m20261125_catalogue;
@@ -38,13 +40,20 @@ pub mod m20261225_user_stores;
 pub mod m20261225_voids;
 pub mod m20261226_offers;
 pub mod m20261226_promotions;
+pub mod m20261226_stock;
 pub mod m20261226_tickets;
 pub mod months;
 #[cfg(feature = "scratch")]
 pub mod scratch;
 pub mod writes;
 
+use sea_orm::{ConnectionTrait, Statement};
 use sea_orm_migration::prelude::*;
+
+/// A statement for whichever database `on` is. Its values are `$1`, `$2` and so on.
+pub fn sql(on: &impl ConnectionTrait, text: &str, values: impl IntoIterator<Item = Value>) -> Statement {
+    Statement::from_sql_and_values(on.get_database_backend(), text, values)
+}
 
 /// The tables of a till: its journal and its outbox.
 #[derive(Debug)]
@@ -99,6 +108,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(m20261225_exchange::Migration),
             Box::new(m20261225_licence::Migration),
             Box::new(m20261226_promotions::Migration),
+            Box::new(m20261226_stock::Migration),
         ]
     }
 }

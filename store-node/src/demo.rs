@@ -4,6 +4,7 @@ mod accounts;
 pub mod cafe;
 pub mod cinema;
 mod customers;
+mod deliveries;
 mod goods;
 mod offers;
 mod scales;
@@ -186,6 +187,9 @@ pub async fn run(
     let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
     fill(&chain).await.map_err(|text| anyhow::anyhow!(text))?;
     offers::publish(&chain).await?;
+    if third_party.is_none() {
+        deliveries::enter(&chain, stores).await?;
+    }
 
     let mut shoppers = Vec::new();
     let mut seed = 1;

@@ -6,6 +6,9 @@
 mod backlog;
 #[path = "figures/bare.rs"]
 mod bare;
+#[path = "../stocking/books.rs"]
+#[allow(dead_code)]
+mod books;
 #[path = "../catering/cafe.rs"]
 #[allow(dead_code)]
 mod cafe;
@@ -28,6 +31,9 @@ mod line;
 #[path = "../processes/linked_store.rs"]
 #[allow(dead_code)]
 mod linked_store;
+#[path = "../stocking/model.rs"]
+#[allow(dead_code)]
+mod model;
 #[path = "../processes/office.rs"]
 #[allow(dead_code)]
 mod office;
@@ -41,12 +47,16 @@ mod program;
 mod promoting;
 #[path = "figures/replay.rs"]
 mod replay;
+#[path = "../stocking/retail.rs"]
+mod retail;
 #[path = "../ticketing/rush.rs"]
 mod rush;
 #[path = "figures/screen.rs"]
 mod screen;
 #[path = "figures/seats.rs"]
 mod seats;
+#[path = "figures/stock.rs"]
+mod stocking;
 #[path = "figures/table.rs"]
 mod table;
 #[path = "figures/tap.rs"]
@@ -70,7 +80,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 12] = [
+const NAMES: [&str; 13] = [
     "till",
     "ledger",
     "screen",
@@ -82,6 +92,7 @@ const NAMES: [&str; 12] = [
     "kitchen-memory",
     "seats",
     "promotions",
+    "stock",
     "cluster",
 ];
 /// How long to wait for a process, or for what is expected of it.
@@ -110,6 +121,7 @@ fn main() {
             "kitchen-memory" => system.block_on(kitchen::measure_memory(&mut table)),
             "seats" => system.block_on(seats::measure(&mut table)),
             "promotions" => system.block_on(promoting::measure(&mut table)),
+            "stock" => system.block_on(stocking::measure(&mut table)),
             _ => system.block_on(cluster::measure(&mut table)),
         }
     }

@@ -11,22 +11,22 @@ use store_node::replay::runner::Runner;
 use crate::catering::visitor::{PASSWORD, Visitor};
 use crate::sandbox::{FIXTURE, options, parse, unexpected};
 
-pub(super) struct Shop {
+pub(crate) struct Shop {
     runner: Runner,
     /// All of it, since a line takes its place and time from those before.
     script: String,
     done: usize,
-    pub(super) store: StoreId,
-    pub(super) folder: tempfile::TempDir,
+    pub(crate) store: StoreId,
+    pub(crate) folder: tempfile::TempDir,
 }
 
 impl Shop {
-    pub(super) async fn open() -> Shop {
+    pub(crate) async fn open() -> Shop {
         Shop::open_with(async |_| {}).await
     }
 
     /// The head office is on PostgreSQL if the tests have a server.
-    pub(super) async fn open_on_server() -> Shop {
+    pub(crate) async fn open_on_server() -> Shop {
         Shop::open_with(async |options| {
             let address = scratch::address(&options.data, "hq").await;
             options.databases.extend(address.map(|address| ("hq".to_owned(), address)));
@@ -34,7 +34,7 @@ impl Shop {
         .await
     }
 
-    pub(super) async fn open_with(fit: impl AsyncFnOnce(&mut ChainOptions)) -> Shop {
+    pub(crate) async fn open_with(fit: impl AsyncFnOnce(&mut ChainOptions)) -> Shop {
         let (folder, store) = (tempfile::tempdir().expect("a folder"), StoreId::new("S1").expect("a code"));
         let mut options = options(folder.path(), Clock::by_hand(parse(FIXTURE)[0].at));
         options.admin_password = Some(PASSWORD.to_owned());
@@ -46,7 +46,7 @@ impl Shop {
     }
 
     /// Every expectation must be met. Returns the result of the last line, once all linked nodes agree.
-    pub(super) async fn run(&mut self, script: &str) -> Value {
+    pub(crate) async fn run(&mut self, script: &str) -> Value {
         self.script = format!("{}\n{script}", self.script);
         let (operations, mut out) = (parse(&self.script).split_off(self.done), Vec::new());
         self.done += operations.len();
@@ -57,33 +57,33 @@ impl Shop {
         results.pop().expect("a result")
     }
 
-    pub(super) fn chain(&mut self) -> &mut Chain {
+    pub(crate) fn chain(&mut self) -> &mut Chain {
         self.runner.chain()
     }
 
     /// One of a printed run.
-    pub(super) async fn coupon(&mut self, promotion: u32, serial: u64) -> String {
+    pub(crate) async fn coupon(&mut self, promotion: u32, serial: u64) -> String {
         let book = self.chain().hq().expect("it runs").promotions();
         coupon::code(&book.get::<Promotion>(promotion).await.expect("it is in the book").0, serial)
     }
 
-    pub(super) fn paper(&mut self, till: u32) -> String {
+    pub(crate) fn paper(&mut self, till: u32) -> String {
         self.runner.chain().desk(&self.store, TillId(till)).expect("the till runs").printer.paper().join("\n")
     }
 
     /// The texts of the head office's incidents.
-    pub(super) async fn incidents(&mut self) -> Vec<String> {
+    pub(crate) async fn incidents(&mut self) -> Vec<String> {
         let reader = &self.chain().hq().expect("it runs").database().reader;
         backoffice::incidents::newest(reader, None, 10).await.expect("a list").into_iter().map(|it| it.text).collect()
     }
 
     /// At the head office's pages.
-    pub(super) async fn visitor(&mut self, name: &str) -> Visitor {
+    pub(crate) async fn visitor(&mut self, name: &str) -> Visitor {
         let at = format!("http://{}", self.chain().hq().expect("it runs").addr());
         Visitor::sign_in(&at, name, PASSWORD).await.expect("a session")
     }
 
-    pub(super) async fn close(self) -> tempfile::TempDir {
+    pub(crate) async fn close(self) -> tempfile::TempDir {
         self.runner.into_chain().stop().await;
         self.folder
     }

@@ -81,11 +81,12 @@ fn sources_below(folder: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
+fn known(folder: &str) -> BTreeSet<String> {
+    files_of(folder, LANGUAGES[0]).iter().flat_map(|file| read(file).into_keys()).collect()
+}
+
 #[test]
 fn every_text_that_is_named_is_written() {
-    let known = |folder: &str| -> BTreeSet<String> {
-        files_of(folder, LANGUAGES[0]).iter().flat_map(|file| read(file).into_keys()).collect()
-    };
     let of_kit = known(KIT);
     let mut findings = Vec::new();
     for folder in crates_with_texts() {
@@ -110,14 +111,26 @@ fn every_text_that_is_named_is_written() {
     none(findings);
 }
 
+/// The feature that shows the mistakes of a file of `domain`.
+fn shown_by(file: &Path) -> &'static str {
+    let is_in = |name: &str| file.with_extension("").starts_with(root().join("actors/domain/src").join(name));
+    let owners = [("promotion", "actors/promotions"), ("prices", "actors/promotions"), ("stock", "actors/stock")];
+    owners.into_iter().find(|(name, _)| is_in(name)).map_or("actors/dataserver", |(_, feature)| feature)
+}
+
 #[test]
-fn every_mistake_in_a_promotion_or_a_price_document_has_a_text() {
-    let mut files = ["promotion.rs", "prices.rs"].map(|name| root().join("actors/domain/src").join(name)).to_vec();
-    for folder in ["actors/domain/src/promotion", "actors/promotions/src"] {
-        sources_below(&root().join(folder), &mut files);
+fn every_mistake_has_a_text() {
+    let (mut findings, of_kit) = (Vec::new(), known(KIT));
+    for feature in ["actors/dataserver", "actors/promotions", "actors/stock"] {
+        let (mut files, own) = (Vec::new(), known(feature));
+        sources_below(&root().join("actors/domain/src"), &mut files);
+        files.retain(|file| shown_by(file) == feature);
+        sources_below(&root().join(feature).join("src"), &mut files);
+        let sources = files.iter().map(fs::read_to_string).collect::<Result<String, _>>().expect("sources");
+        let keys: Vec<&str> = sources.split('"').filter(|literal| literal.starts_with("bad-")).collect();
+        assert!(!keys.is_empty(), "{feature}");
+        let missing = keys.into_iter().filter(|key| !own.contains(*key) && !of_kit.contains(*key));
+        findings.extend(missing.map(|key| format!("{feature}: nobody has written the text \"{key}\"")));
     }
-    let (words, sources) = (promotions::words(Default::default()), files.iter().map(fs::read_to_string));
-    let sources = sources.collect::<Result<String, _>>().expect("sources");
-    let keys = sources.split('"').filter(|literal| literal.starts_with("bad-"));
-    none(keys.filter(|key| words.find(key).is_none()).map(|key| format!("nobody has written the text \"{key}\"")));
+    none(findings);
 }

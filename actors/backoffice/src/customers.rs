@@ -3,6 +3,7 @@
 
 use chrono::NaiveDate;
 use domain::money::Money;
+use migrations::bulk;
 use migrations::entity::sales_customer::{Column, Entity, Model};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
@@ -10,7 +11,6 @@ use sea_orm::{
     Statement, Value,
 };
 
-use crate::bulk;
 pub use crate::totals::MONEY;
 
 /// One day's total of one asset for one card or phone, over all stores.

@@ -9,12 +9,11 @@ use link::requests::NOT_KNOWN;
 use messages::codec::from_body;
 use messages::v1::receipt::{FiscalCode, FoundReceipt, Receipt, ReturnedLine};
 use messages::v1::requests::SaleBy;
+use migrations::bulk::VARIABLES_MAX;
 use migrations::entity::receipt::{Column, Entity, Model};
 use migrations::entity::returned_line;
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder};
 use uuid::Uuid;
-
-use crate::bulk::VARIABLES_MAX;
 
 #[derive(Debug, thiserror::Error)]
 pub enum FindError {

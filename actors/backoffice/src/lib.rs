@@ -13,7 +13,6 @@
 //! Must never: compute a price or change a receipt.
 
 pub mod answers;
-mod bulk;
 pub mod commands;
 pub mod customers;
 pub mod days;

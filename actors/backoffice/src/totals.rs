@@ -12,10 +12,9 @@ use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
 use domain::word::word_of;
 use messages::v1::receipt::Receipt;
+use migrations::bulk::{self, Shape};
 use migrations::writes::Writes;
 use sea_orm::{DbErr, Value};
-
-use crate::bulk::{self, Shape};
 
 /// The value of the rate column for goods without VAT.
 const RATE_NONE: i64 = -1;

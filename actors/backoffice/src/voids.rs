@@ -7,13 +7,12 @@ use std::time::Duration;
 use domain::rights::Right;
 use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
+use migrations::bulk::{self, Shape};
 use migrations::database::Database;
 use migrations::entity::{receipt, void_backlog};
 use runtime::chore::Chore;
 use runtime::spec::ChildSpec;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, Value};
-
-use crate::bulk::{self, Shape};
 
 /// Older receipts per transaction: a few milliseconds of the node's thread.
 const BACKFILL_ROWS: u64 = 200;

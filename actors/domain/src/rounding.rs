@@ -4,6 +4,7 @@ use rust_decimal::prelude::ToPrimitive;
 use rust_decimal::{Decimal, RoundingStrategy};
 use serde::{Deserialize, Serialize};
 
+use crate::limits::AMOUNT_MAX;
 use crate::money::{MONEY_SCALE, Money, Price};
 use crate::quantity::{QUANTITY_SCALE, Quantity};
 
@@ -17,6 +18,15 @@ pub fn to_money(decimal: Decimal) -> Money {
 pub(crate) fn share(sum: Money, parts: i64, all: i64) -> Money {
     let (exact, all) = (i128::from(sum.minor()) * i128::from(parts), i128::from(all));
     Money::from_minor(i64::try_from((2 * exact + all) / (2 * all)).expect("a share is within its sum"))
+}
+
+/// What `quantity` is worth if `of`, which is positive, is worth `sum`. At most [`AMOUNT_MAX`] more than `sum`, so that a
+/// mistyped cost cannot overflow a total.
+pub fn worth(sum: Money, quantity: Quantity, of: Quantity) -> Money {
+    let (exact, all) = (i128::from(sum.minor()) * i128::from(quantity.thousandths()), i128::from(of.thousandths()));
+    let minor =
+        ((2 * exact.abs() + all) / (2 * all)).min(i128::from(sum.minor().abs()) + i128::from(AMOUNT_MAX.minor()));
+    Money::from_minor(i64::try_from(minor * exact.signum()).expect("an amount of money overflows"))
 }
 
 /// What comes off, given in fractions of which `per_minor` make a minor unit. Its halves go down, so that those of what

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use domain::numbers::Numbers;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -47,33 +48,5 @@ impl Cursor {
     pub(crate) fn forget_cash_before(&mut self, shift: i64) {
         self.cash_from_shift = self.cash_from_shift.max(shift - CASH_SHIFTS_KEPT);
         self.cash = self.cash.split_off(&(self.cash_from_shift, Uuid::nil()));
-    }
-}
-
-/// A set of numbers from 1, as sorted inclusive ranges that do not touch.
-#[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Numbers(Vec<(i64, i64)>);
-
-impl Numbers {
-    pub(crate) fn below(first: i64) -> Numbers {
-        Numbers(if first > 1 { vec![(1, first - 1)] } else { Vec::new() })
-    }
-
-    fn insert(&mut self, number: i64) {
-        self.0.insert(self.0.partition_point(|(first, _)| *first < number), (number, number));
-        self.0.dedup_by(|next, kept| {
-            let touches = next.0 - 1 <= kept.1;
-            if touches {
-                kept.1 = kept.1.max(next.1);
-            }
-            touches
-        });
-    }
-
-    /// The inclusive ranges of numbers up to `last` that are not in the set.
-    pub(crate) fn gaps(&self, last: i64) -> Vec<(i64, i64)> {
-        let before = [0].into_iter().chain(self.0.iter().map(|range| range.1));
-        let ends = self.0.iter().map(|range| last.min(range.0 - 1)).chain([last]);
-        before.zip(ends).filter(|(before, end)| before < end).map(|(before, end)| (before + 1, end)).collect()
     }
 }

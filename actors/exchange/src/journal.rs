@@ -2,6 +2,7 @@
 
 use anyhow::{Context, ensure};
 use migrations::database::Database;
+use migrations::sql;
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, FromQueryResult, QueryResult, Statement, Value};
 use strum::{Display, EnumString};
@@ -118,10 +119,6 @@ pub(crate) struct Head {
     retry_ms: Option<i64>,
     /// By the machine's clock, which a demo does not move.
     alive_ms: Option<i64>,
-}
-
-pub(crate) fn sql(on: &impl ConnectionTrait, text: &str, values: impl IntoIterator<Item = Value>) -> Statement {
-    Statement::from_sql_and_values(on.get_database_backend(), text, values)
 }
 
 /// A partner's text as one short line, safe for a database and a terminal.

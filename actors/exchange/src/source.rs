@@ -8,14 +8,15 @@ use std::path::Path;
 
 use anyhow::Context;
 use chrono::NaiveDate;
+use domain::numbers::Numbers;
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
+use migrations::sql;
 use sea_orm::{ConnectionTrait, DatabaseConnection, FromQueryResult};
 use serde::{Deserialize, Serialize};
 
 use crate::batch::{Batch, Builder, Item, Period};
-use crate::cursor::{Cursor, Key, Numbers};
+use crate::cursor::{Cursor, Key};
 use crate::format::Format;
-use crate::journal::sql;
 use crate::settings::PartnerSettings;
 
 /// A till as the ledger had it at one moment. Reading stops there, so that a Z report never overtakes its receipts.

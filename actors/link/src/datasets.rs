@@ -4,6 +4,7 @@
 //! No two rows of a dataset have the same version, so a version is an exact place to resume from.
 
 pub mod digest;
+pub mod read;
 pub mod table;
 
 use std::collections::HashMap;

@@ -51,6 +51,8 @@ pub const TICKETS: u32 = 18;
 pub const CLAIM_USES: u32 = 19;
 /// No body; the answer is the store's time with its offset.
 pub const STORE_TIME: u32 = 20;
+/// A store passes a visit to its stock pages on to the head office. The stock feature defines both bodies.
+pub const STOCK_PAGE: u32 = 21;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));

@@ -99,7 +99,8 @@ pub struct Book {
 }
 
 impl Book {
-    pub(crate) fn new(database: Database, clock: Clock, bells: Vec<Bell>) -> Book {
+    /// `bells` ring after every change.
+    pub fn new(database: Database, clock: Clock, bells: Vec<Bell>) -> Book {
         Book { database, clock, bells }
     }
 

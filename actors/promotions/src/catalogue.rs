@@ -5,62 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use domain::item::{Item, search_form};
 use domain::prices::ItemPrices;
 use domain::promotion::Rules;
-use messages::codec::from_body;
+use link::datasets::read::live;
+pub(crate) use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{PRICES, PROMOTIONS, rules_of};
 use migrations::entity::dataset_row::{Column, Entity};
-use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
-use serde::de::DeserializeOwned;
+use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
 
-const PAGE_ROWS: usize = 2_000;
 /// Items of a name or of a group that are collected: no price document or promotion takes more.
 const FOUND_MAX: usize = domain::prices::ROWS_MAX + 1;
-
-fn live(dataset: &str) -> Select<Entity> {
-    let rows = Entity::find().select_only().columns([Column::Key, Column::Body]);
-    rows.filter(Column::Dataset.eq(dataset)).filter(Column::Deleted.eq(false))
-}
-
-fn decoded<T: DeserializeOwned>(key: &str, body: &[u8]) -> Result<T, DbErr> {
-    from_body(body).map_err(|error| DbErr::Custom(format!("the row \"{key}\" cannot be read: {error}")))
-}
-
-/// Passes every row to `see`, a page at a time.
-pub(crate) async fn scan<T: DeserializeOwned>(
-    db: &impl ConnectionTrait,
-    dataset: &str,
-    mut see: impl FnMut(String, T),
-) -> Result<(), DbErr> {
-    let mut after = String::new();
-    loop {
-        let page = live(dataset).filter(Column::Key.gt(&after)).order_by_asc(Column::Key).limit(PAGE_ROWS as u64);
-        let page: Vec<(String, Vec<u8>)> = page.into_tuple().all(db).await?;
-        let Some((last, _)) = page.last() else { return Ok(()) };
-        after = last.clone();
-        for (key, body) in page {
-            let row = decoded(&key, &body)?;
-            see(key, row);
-        }
-    }
-}
-
-pub(crate) async fn by_keys<T: DeserializeOwned>(
-    db: &impl ConnectionTrait,
-    dataset: &str,
-    keys: impl IntoIterator<Item = &str>,
-) -> Result<BTreeMap<String, T>, DbErr> {
-    // PostgreSQL takes no text with a zero in it.
-    let keys: Vec<&str> = keys.into_iter().filter(|key| !key.contains('\0')).collect();
-    let mut found = BTreeMap::new();
-    for some in keys.chunks(PAGE_ROWS) {
-        let rows: Vec<(String, Vec<u8>)> =
-            live(dataset).filter(Column::Key.is_in(some.to_vec())).into_tuple().all(db).await?;
-        for (key, body) in rows {
-            found.insert(key.clone(), decoded(&key, &body)?);
-        }
-    }
-    Ok(found)
-}
 
 pub(crate) async fn prices(
     db: &impl ConnectionTrait,

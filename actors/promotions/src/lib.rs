@@ -26,10 +26,10 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use link::bell::Bell;
+use migrations::sql;
 use program::feature::{Grown, Host};
 use runtime::chore::Chore;
 use runtime::spec::Strategy;
-use sea_orm::{ConnectionTrait, Statement, Value};
 use web::texts::{Language, Texts, Words};
 
 use crate::book::Book;
@@ -53,8 +53,4 @@ pub fn grow(host: &mut Host, published: Bell) -> Grown {
     host.tree
         .child(Chore::spec("promotions/retire", RETIRE_EVERY / 24, RETIRE_EVERY, async move || own.retire().await));
     Ok(Some(pages::pages(book)))
-}
-
-fn sql<const N: usize>(on: &impl ConnectionTrait, text: &str, values: [Value; N]) -> Statement {
-    Statement::from_sql_and_values(on.get_database_backend(), text, values)
 }

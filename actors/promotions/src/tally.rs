@@ -12,9 +12,9 @@ use link::apply::{Apply, Outcome, Peer};
 use link::document::Received;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
+use migrations::incidents;
 use migrations::writes::Writes;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Statement};
-use uuid::Uuid;
 
 use crate::{counters, sql};
 
@@ -81,12 +81,8 @@ async fn confirm(to: &DatabaseTransaction, receipt: &Receipt, used: &Use) -> Res
         "Receipt {place} took {key} without the head office, past its limit of {}. It was also taken by {others}.",
         used.max
     );
-    let note = "INSERT INTO incident (id, at_ms, store, till, kind, text) \
-                VALUES ($1, $2, $3, $4, 'promotion_overused', $5) ON CONFLICT DO NOTHING";
-    let (id, at_ms) = (Uuid::new_v5(&receipt.uid.0, key.as_bytes()), receipt.at.timestamp_millis());
-    let values =
-        [id.into(), at_ms.into(), receipt.store.as_str().into(), i64::from(receipt.till.0).into(), text.into()];
-    to.execute_raw(sql(to, note, values)).await.map(drop)
+    let (till, at_ms) = ((receipt.store.to_string(), receipt.till.0.into()), receipt.at.timestamp_millis());
+    incidents::write(to, incidents::row("promotion_overused", receipt.uid.0, till, at_ms, key, text).into()).await
 }
 
 async fn add_up(to: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {

@@ -23,7 +23,7 @@ use crate::counter::{Devices, device_says};
 use crate::desk::{Begun, Operation, Record, SignedOn};
 use crate::licence::Licensing;
 use crate::store::Changes;
-use crate::wire;
+use crate::{records, wire};
 
 /// How long to wait for each answer from the store when opening a shift.
 const DAY_DEADLINE: Duration = Duration::from_secs(2);
@@ -145,6 +145,11 @@ pub(crate) async fn close_shift(
         Record::GrantUsed(grant) => Some(grant.approver.clone()),
         _ => None,
     });
+    // The shift closes all the same: the shop must go on selling.
+    if let Err(error) = records::verify_shift(&books.database).await {
+        let note = books.audit(AuditKind::JournalBroken, "journal".to_owned(), error.to_string());
+        books.commit(Changes::default().noting(note)).await?;
+    }
     books.commit_if_any(permitted).await?;
     begin(books, devices, Operation::CloseShift { counted, pieces, not_counted, approver }).await
 }

@@ -40,8 +40,21 @@ impl EndedReceipt {
 
 /// Verifies the journal's hash chain and that its end is not cut off. Returns the head.
 pub async fn verify_journal(database: &Database) -> Result<Head, JournalError> {
+    verify_after(database, store::journal_begins_after(&database.reader).await?).await
+}
+
+/// The same for the entries since the last shift was closed.
+pub(crate) async fn verify_shift(database: &Database) -> Result<Head, JournalError> {
+    let sql = "SELECT seq FROM journal WHERE kind = 'closing_shift' ORDER BY seq DESC LIMIT 1";
+    let Some(closed) = database.reader.query_one_raw(statement(sql, [])).await? else {
+        return verify_journal(database).await;
+    };
+    let closed = store::entries(&database.reader, closed.try_get_by_index::<i64>(0)?.unsigned_abs(), 1).await?;
+    verify_after(database, closed.first().map_or(Head::START, |it| Head { sequence: it.sequence, hash: it.hash })).await
+}
+
+async fn verify_after(database: &Database, mut head: Head) -> Result<Head, JournalError> {
     let written = store::written_head(&database.reader).await?;
-    let mut head = store::journal_begins_after(&database.reader).await?;
     loop {
         let entries = store::entries(&database.reader, head.sequence + 1, PAGE).await?;
         if entries.is_empty() {

@@ -56,12 +56,14 @@ for (const form of document.querySelectorAll("form[data-upload]")) {
     const file = form.querySelector("input[type=file]").files[0];
     const refusal = document.querySelector("[data-upload-refusal]");
     const button = form.querySelector("button");
-    const query = new URLSearchParams({ name: file.name });
+    const address = new URL(form.dataset.upload, location.href);
+    const query = address.searchParams;
+    query.set("name", file.name);
     for (const box of form.querySelectorAll("input[type=checkbox]")) query.set(box.name, String(box.checked));
     refusal.hidden = true;
     button.disabled = true;
     try {
-      const answer = await fetch(`${form.dataset.upload}?${query}`, { method: "POST", body: file });
+      const answer = await fetch(address, { method: "POST", body: file });
       if (answer.redirected) location.reload();
       if (!answer.ok) throw new Error((await answer.json()).text);
     } catch (error) {

@@ -25,9 +25,14 @@ impl Role {
 
     pub fn rights(self) -> &'static [Right] {
         match self {
-            Role::HqAnalyst => {
-                &[Right::ViewOverview, Right::ViewSales, Right::ViewStores, Right::ViewCatalogue, Right::ViewAccounts]
-            }
+            Role::HqAnalyst => &[
+                Right::ViewOverview,
+                Right::ViewSales,
+                Right::ViewStores,
+                Right::ViewCatalogue,
+                Right::ViewAccounts,
+                Right::ViewStock,
+            ],
             Role::HqAdmin => EVERY_RIGHT,
             Role::Operator => &[Right::ViewOverview, Right::ViewStores, Right::OperateScales, Right::OperateNode],
             Role::StoreAdmin => &[
@@ -44,6 +49,8 @@ impl Role {
                 Right::SetUpRestaurant,
                 Right::AdmitGuests,
                 Right::ManageTickets,
+                Right::ViewStock,
+                Right::KeepStock,
             ],
             Role::Shop => &[Right::ViewAccounts, Right::UseAccounts],
             Role::Waiter => &[Right::ServeGuests, Right::AdmitGuests],
@@ -173,5 +180,11 @@ rights! {
     AdmitGuests: "admit guests",
     /// Change halls, sessions, ticket prices and gates; block and allot seats.
     ManageTickets: "manage tickets",
+    /// Stock with its cost, documents and margins.
+    ViewStock: "view stock",
+    /// Write, post and reverse stock documents.
+    KeepStock: "keep stock",
+    /// Change suppliers, recipes and margin rules; close periods.
+    ManageStock: "manage stock",
     OperateNode: "operate the node",
 }

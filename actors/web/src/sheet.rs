@@ -9,7 +9,7 @@ use crate::layout::{self, Frame};
 use crate::refusal::Refusal;
 use crate::report;
 use crate::table::{Cell, Column, Table};
-use crate::texts::Words;
+use crate::texts::{Language, Words};
 
 /// Most rows on a page; downloads have all.
 pub const ROWS_SHOWN: usize = 200;
@@ -23,7 +23,7 @@ pub struct Section {
     /// The output of a feature's own template, such as a picture.
     pub html: String,
     /// The address to which a form sends a table file as it is. At most one on a page.
-    pub upload: Option<&'static str>,
+    pub upload: Option<String>,
     pub filter: Option<Form>,
     pub facts: Vec<(String, String)>,
     pub table: Option<Table>,
@@ -55,6 +55,19 @@ impl Section {
         empty: &str,
         link: impl Fn(usize) -> Option<String>,
     ) -> Section {
+        self.table_of(words, made, ROWS_SHOWN, empty, link)
+    }
+
+    /// The same with at most `rows_max` rows, for a table that is not to be cut where others are.
+    #[must_use]
+    pub fn table_of(
+        self,
+        words: &Words,
+        made: &report::Table,
+        rows_max: usize,
+        empty: &str,
+        link: impl Fn(usize) -> Option<String>,
+    ) -> Section {
         let cell = |row: usize, at: usize, cell: &report::Cell| {
             let text = cell.shown(words);
             let is_long = text.chars().count() > WIDE_CHARS;
@@ -65,7 +78,7 @@ impl Section {
             if is_long { drawn.tone("wide") } else { drawn }
         };
         let column = |column: &report::Column| Column { title: column.title(words), number: column.kind.is_number() };
-        let rows = made.rows.iter().take(ROWS_SHOWN).enumerate();
+        let rows = made.rows.iter().take(rows_max).enumerate();
         let table = Table {
             caption: self.title.clone(),
             columns: made.columns.iter().map(column).collect(),
@@ -75,7 +88,7 @@ impl Section {
             totals: Vec::new(),
             empty: empty.to_owned(),
         };
-        Section { table: Some(table), cut_at: (made.rows.len() > ROWS_SHOWN).then_some(ROWS_SHOWN), ..self }
+        Section { table: Some(table), cut_at: (made.rows.len() > rows_max).then_some(rows_max), ..self }
     }
 
     /// Adds the line of totals to the table, if `made` has a column that is summed.
@@ -151,19 +164,27 @@ impl Page<'_> {
 }
 
 impl Sheet {
+    /// The page without its frame.
+    pub fn html(&self, language: Language, title: &str) -> Result<Html, Refusal> {
+        let words = Words::of_kit(language);
+        let refusal = self.told.refusal.as_ref().map(|refusal| refusal.said(&words));
+        Page { sheet: self, words, tabs_of: title, refusal }.render().map(Html).map_err(Refusal::failed)
+    }
+
     /// The page in its frame, with the status of what was refused.
     pub fn answer(&self, frame: &Frame<'_>) -> Result<HttpResponse, Refusal> {
-        let refusal = self.told.refusal.as_ref();
-        let words = Words::of_kit(frame.visitor.language);
-        let page =
-            Page { sheet: self, words, tabs_of: frame.title, refusal: refusal.map(|refusal| refusal.said(&words)) };
-        let mut answer = layout::page(frame, &page)?;
-        if let Some(refusal) = refusal {
+        let mut answer = layout::page(frame, &self.html(frame.visitor.language, frame.title)?)?;
+        if let Some(refusal) = &self.told.refusal {
             *answer.status_mut() = refusal.status();
         }
         Ok(answer)
     }
 }
+
+/// The output of a template; it is not escaped again.
+#[derive(Template)]
+#[template(source = "{{ self.0|safe }}", ext = "html")]
+pub struct Html(pub String);
 
 /// Redirects after a change, so that reloading does not repeat it.
 pub fn seen_at(address: &str) -> HttpResponse {

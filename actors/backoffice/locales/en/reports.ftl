@@ -83,6 +83,8 @@ word-old-label = Old label
 word-receipt-missing = Receipt missing
 word-tender-corrected = Payment corrected
 word-vat-rate-missing = VAT rate missing on the fiscal device
+word-journal-broken = The till's journal was tampered with
+word-transfer-short = Goods did not arrive
 word-clock-wrong = Wrong clock at the till
 
 ## What it was about

@@ -83,6 +83,8 @@ word-old-label = Старый ценник на товаре
 word-receipt-missing = Чек есть только в регистраторе
 word-tender-corrected = Исправлена оплата
 word-vat-rate-missing = В ККТ нет ставки НДС
+word-journal-broken = Журнал кассы изменён
+word-transfer-short = Товар не доехал
 word-clock-wrong = Неверные часы кассы
 
 ## К чему это относится

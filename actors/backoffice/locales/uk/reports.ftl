@@ -83,6 +83,8 @@ word-old-label = Старий цінник на товарі
 word-receipt-missing = Чек є лише в реєстраторі
 word-tender-corrected = Виправлено оплату
 word-vat-rate-missing = У РРО немає ставки ПДВ
+word-journal-broken = Журнал каси змінено
+word-transfer-short = Товар не доїхав
 word-clock-wrong = Неправильний годинник каси
 
 ## Чого це стосується

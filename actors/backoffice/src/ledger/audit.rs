@@ -7,7 +7,7 @@ use migrations::entity::{audit, shift};
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
 use uuid::Uuid;
 
-use super::incident::{self, CLOCK_WRONG, VAT_RATE_MISSING};
+use super::incident::{self, CLOCK_WRONG, JOURNAL_BROKEN, VAT_RATE_MISSING};
 
 pub(super) async fn noted(
     transaction: &DatabaseTransaction,
@@ -31,6 +31,7 @@ pub(super) async fn noted(
                 "The clock of till {till} is off by {subject} min. Prices and promotions follow the store's: set it right."
             ),
         )),
+        AuditKind::JournalBroken => Some((JOURNAL_BROKEN, format!("Till {till}, shift {number}: {reason}."))),
         _ => None,
     };
     if let Some((kind, text)) = alarm {

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use messages::v1::document::{Document, DocumentError};
 use messages::v1::receipt::Receipt;
+use migrations::bulk::VARIABLES_MAX;
 use migrations::entity::receipt::{Column, Entity};
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, EntityTrait, QueryFilter,
@@ -14,7 +15,6 @@ use uuid::Uuid;
 use super::check::Wrong;
 use super::page::whole;
 use super::tills::Tills;
-use crate::bulk::VARIABLES_MAX;
 
 /// Leaves half of the bound values for days: a batch has at most one day per receipt.
 const UIDS_MAX: usize = VARIABLES_MAX / 2;

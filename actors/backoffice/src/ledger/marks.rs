@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::Receipt;
+use migrations::bulk::{self, Shape, VARIABLES_MAX};
 use migrations::entity::mark::{Column, Entity, Model};
 use migrations::entity::mark_claim;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
@@ -14,7 +15,6 @@ use uuid::Uuid;
 
 use super::incident::{self, MARK_SOLD_TWICE};
 use super::page::whole;
-use crate::bulk::{self, Shape, VARIABLES_MAX};
 use crate::marks::{RETURNED, SOLD};
 
 #[derive(Default)]

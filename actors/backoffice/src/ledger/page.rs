@@ -5,13 +5,13 @@ use domain::word::word_of;
 use messages::codec::to_body;
 use messages::v1::document::ReceiptParked;
 use messages::v1::receipt::Receipt;
+use migrations::bulk::{self, Shape};
 use migrations::writes::Writes;
 use sea_orm::{DatabaseTransaction, DbErr, Value};
 
 use super::marks::Marks;
 use super::parked::Parked;
 use super::returned::Returned;
-use crate::bulk::{self, Shape};
 use crate::totals::Totals;
 use crate::voids::{self, VOIDED_LINE};
 

@@ -2,6 +2,7 @@
 
 use link::apply::Outcome;
 use messages::v1::document::{ParkedRecalled, ReceiptParked};
+use migrations::bulk::{self, Shape, VARIABLES_MAX};
 use migrations::entity::{parked_recall, parked_receipt};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder, Set, Value};
@@ -9,7 +10,6 @@ use uuid::Uuid;
 
 use super::incident::{self, PARKED_RECALLED_TWICE};
 use super::page::whole;
-use crate::bulk::{self, Shape, VARIABLES_MAX};
 use crate::parked::{PARKED, RECALLED};
 
 #[derive(Default)]

@@ -11,12 +11,12 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use domain::receipt::ReceiptKind;
 use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
+use migrations::bulk::{self, Shape, VARIABLES_MAX};
 use migrations::entity::returned_line;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
 
 use super::incident;
-use crate::bulk::{self, Shape, VARIABLES_MAX};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Back {

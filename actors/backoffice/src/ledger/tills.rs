@@ -6,11 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use messages::v1::document::{ShiftClosed, ShiftOpened};
 use messages::v1::receipt::Receipt;
+use migrations::bulk::{self, Shape};
 use migrations::entity::till_state::{Column, Entity, Model};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 
 use super::page::whole;
-use crate::bulk::{self, Shape};
 
 pub(super) struct Tills {
     states: BTreeMap<(String, i64), Model>,

@@ -26,6 +26,7 @@ const KIND: Choice = Choice {
         "receipt_missing",
         "vat_rate_missing",
         "tender_corrected",
+        "journal_broken",
     ],
 };
 

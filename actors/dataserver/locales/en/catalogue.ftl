@@ -89,13 +89,7 @@ fact-past-prices-none = none in the last 30 days
 ## Validation of items and files. The REST API and commands answer with these texts too.
 item-open-price = Open price
 csv-row = row
-bad-empty = it is empty
-bad-spaces = "{ $given }" begins or ends with a space
-bad-control = it has a line break, a tab or another control character
-bad-length = it has more than { $max } characters
 bad-line = 1 to { $max } characters in one line, without spaces at the ends, are expected
-bad-range = { $given } is not between { $min } and { $max }
-bad-count = { $given } are more than the { $max } allowed
 bad-hours = { $given } hours are more than { $max }
 bad-days = { $given } days are more than { $max }
 bad-months = { $given } months are more than { $max }

@@ -1,7 +1,8 @@
 //! What imports keep in the database: the blocks of the last one, and people's own column mappings.
 
 use messages::codec::{from_body, to_body};
-use sea_orm::{ConnectionTrait, DbErr, Statement, Value};
+use migrations::sql;
+use sea_orm::{ConnectionTrait, DbErr, Value};
 
 use super::layout::Mapping;
 
@@ -15,10 +16,6 @@ pub(crate) struct BlockId {
     pub(crate) import: String,
     pub(crate) number: i64,
     pub(crate) file: String,
-}
-
-fn sql(db: &impl ConnectionTrait, text: &str, values: impl IntoIterator<Item = Value>) -> Statement {
-    Statement::from_sql_and_values(db.get_database_backend(), text, values)
 }
 
 impl BlockId {

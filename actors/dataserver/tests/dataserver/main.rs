@@ -8,7 +8,6 @@ mod operators;
 mod other_systems;
 mod partners;
 mod previews;
-mod texts;
 mod till_settings;
 
 use std::sync::Arc;

@@ -7,11 +7,12 @@ use std::process::ExitCode;
 use anyhow::{Context, ensure};
 use chrono::{DateTime, Local};
 use clap::Args;
+use migrations::sql;
 use runtime::clock::Clock;
 use sea_orm::ConnectionTrait;
 
 use super::{Opened, PeriodChoice};
-use crate::journal::{Entry, Journal, sql};
+use crate::journal::{Entry, Journal};
 
 #[derive(Args)]
 pub(super) struct Status {

@@ -16,8 +16,11 @@ use crate::format::{Format, Incoming, Kind, Sink, from_options};
 mod prices;
 mod read;
 mod site;
+mod stock;
 mod uploads;
 mod write;
+
+pub use stock::stock_documents;
 
 pub const KIND: Kind = Kind { name: "commerceml", make: from_options::<CommerceMl>, routes: site::routes };
 

@@ -9,12 +9,12 @@ use domain::money::Money;
 use messages::codec::from_body;
 use messages::v1::document::{CashKind, CashMoved, Document, ReceiptCancelled, ShiftClosed, ShiftOpened};
 use migrations::entity::{cash_movement, receipt, shift};
+use migrations::sql;
 use sea_orm::{ConnectionTrait, DatabaseConnection, EntityTrait, FromQueryResult, QueryResult};
 
 use super::Till;
 use crate::batch::Sale;
 use crate::cursor::{Cursor, Key};
-use crate::journal::sql;
 
 const PAGE_ROWS: usize = 250;
 

@@ -131,6 +131,8 @@ pub enum AuditKind {
     TenderCorrected,
     /// The till's clock differs from its store's. Subject: by how many minutes it is ahead.
     ClockWrong,
+    /// Found at the close of a shift: its journal was changed from outside. The reason names the entry.
+    JournalBroken,
 }
 
 /// Something that a loss-prevention report lists.

@@ -20,6 +20,16 @@ use super::receipt::Receipt;
 /// Imported receipts are booked on tills from this number up, apart from the chain's own.
 pub const FIRST_FOREIGN_TILL: TillId = TillId(1_000_000);
 
+/// A posted stock document, as an accountant's program gets it.
+#[derive(Clone, Debug)]
+pub struct StockDocument {
+    pub document: domain::stock::document::Document,
+    pub supplier_name: String,
+    pub tax_number: String,
+    /// For each line: the item's name, its unit, and its amount without VAT. A count has what it changed.
+    pub lines: Vec<(String, Unit, Quantity, Money)>,
+}
+
 /// One statement of a file. Records take effect in the order of the file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Record {

@@ -55,7 +55,7 @@ pub(super) async fn page(page: Importer) -> Answer {
 fn shown(page: &Importer, mut told: Told) -> Answer {
     let words = &page.words;
     let mut sections = vec![Section::new(words.say("import-file")).note(words.say("import-note"))];
-    sections[0].upload = Some("/accounts/import/file");
+    sections[0].upload = Some("/accounts/import/file".to_owned());
     if let Some(upload) = last_upload(page) {
         let (report, is_applied) = (&upload.report, upload.file.is_none());
         let mut summary = Section::new(words.say(if is_applied { "import-applied" } else { "import-preview" }));

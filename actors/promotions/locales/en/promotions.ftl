@@ -262,12 +262,6 @@ only-batch = only for batch { $given }
 only-barcode = only for barcodes that begin with { $given }
 
 ## Mistakes
-bad-empty = it is empty
-bad-spaces = “{ $given }” begins or ends with a space
-bad-control = it has a control character
-bad-length = it has more than { $max } characters
-bad-range = { $given } is not between { $min } and { $max }
-bad-count = { $given } are more than the { $max } allowed
 bad-item-code = “{ $given }” cannot be the code of an item
 bad-number = “{ $given }” is not a number that fits here
 bad-rows = fill in 1 to { $max } rows

@@ -262,12 +262,6 @@ only-batch = только для партии { $given }
 only-barcode = только для штрихкодов на { $given }
 
 ## Mistakes
-bad-empty = поле пустое
-bad-spaces = «{ $given }» начинается или заканчивается пробелом
-bad-control = есть управляющий символ
-bad-length = символов должно быть не больше { $max }
-bad-range = нужно значение от { $min } до { $max }, а не { $given }
-bad-count = указано { $given }, а можно не больше { $max }
 bad-item-code = «{ $given }» не может быть кодом товара
 bad-number = «{ $given }» — неподходящее число
 bad-rows = заполните от 1 до { $max } строк

@@ -262,12 +262,6 @@ only-batch = лише для партії { $given }
 only-barcode = лише для штрихкодів на { $given }
 
 ## Mistakes
-bad-empty = поле порожнє
-bad-spaces = «{ $given }» починається або закінчується пробілом
-bad-control = є керівний символ
-bad-length = символів має бути не більше ніж { $max }
-bad-range = потрібне значення від { $min } до { $max }, а не { $given }
-bad-count = вказано { $given }, а можна не більше ніж { $max }
 bad-item-code = «{ $given }» не може бути кодом товару
 bad-number = «{ $given }» — невідповідне число
 bad-rows = заповніть від 1 до { $max } рядків

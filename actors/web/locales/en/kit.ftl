@@ -65,3 +65,11 @@ ago-days = { $n } days
 ago-hours = { $n } h
 ago-minutes = { $n } min
 ago-seconds = { $n } s
+
+## Checks of what people enter
+bad-empty = it is empty
+bad-spaces = "{ $given }" begins or ends with a space
+bad-control = it has a line break, a tab or another control character
+bad-length = it has more than { $max } characters
+bad-range = { $given } is not between { $min } and { $max }
+bad-count = { $given } are more than the { $max } allowed

@@ -54,6 +54,9 @@ right-name = { $id ->
     [ViewOverview] просмотр сводки
     [ViewSales] просмотр продаж
     [ViewStores] просмотр магазинов и касс
+    [ViewStock] просмотр остатков
+    [KeepStock] складские документы
+    [ManageStock] настройка склада
     [ViewCatalogue] просмотр каталога
     [ChangeCatalogue] изменение каталога
     [ChangePeople] управление сотрудниками
@@ -88,3 +91,11 @@ ago-days = { $n ->
 ago-hours = { $n } ч
 ago-minutes = { $n } мин
 ago-seconds = { $n } с
+
+## Checks of what people enter
+bad-empty = поле пустое
+bad-spaces = «{ $given }» начинается или заканчивается пробелом
+bad-control = есть перенос строки, табуляция или другой управляющий символ
+bad-length = символов должно быть не больше { $max }
+bad-range = нужно значение от { $min } до { $max }, а не { $given }
+bad-count = указано { $given }, а можно не больше { $max }

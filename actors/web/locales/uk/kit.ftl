@@ -54,6 +54,9 @@ right-name = { $id ->
     [ViewOverview] перегляд зведення
     [ViewSales] перегляд продажів
     [ViewStores] перегляд магазинів і кас
+    [ViewStock] перегляд залишків
+    [KeepStock] складські документи
+    [ManageStock] налаштування складу
     [ViewCatalogue] перегляд каталогу
     [ChangeCatalogue] зміна каталогу
     [ChangePeople] керування працівниками
@@ -88,3 +91,11 @@ ago-days = { $n ->
 ago-hours = { $n } год
 ago-minutes = { $n } хв
 ago-seconds = { $n } с
+
+## Checks of what people enter
+bad-empty = поле порожнє
+bad-spaces = «{ $given }» починається або закінчується пробілом
+bad-control = є перенесення рядка, табуляція або інший керівний символ
+bad-length = символів має бути не більше ніж { $max }
+bad-range = потрібне значення від { $min } до { $max }, а не { $given }
+bad-count = вказано { $given }, а можна не більше ніж { $max }

@@ -53,6 +53,13 @@ fn respond(name: &str, (format, body): Written) -> HttpResponse {
     response.body(body)
 }
 
+/// The same as a content type, a file name and bytes, for a response that is made elsewhere. It blocks.
+pub fn file(name: &str, format: &str, made: &Table) -> Result<(&'static str, Option<String>, Vec<u8>), Refusal> {
+    let (format, body) = written(name, format, made, UTF8_MARK)?;
+    let file_name = format.map(|format| format!("{name}.{}", format.extension()));
+    Ok((format.map_or("application/json", Format::content_type), file_name, body))
+}
+
 fn written(name: &str, format: &str, made: &Table, csv_mark: &[u8]) -> Result<Written, Refusal> {
     Ok(match format {
         "csv" => (Some(Format::Csv), [csv_mark, &render::csv(made)].concat()),

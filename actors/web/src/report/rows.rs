@@ -1,8 +1,9 @@
 //! Builds a report column by column, so that each column is named where its cells are read.
 
 use domain::money::Money;
+use domain::quantity::Quantity;
 
-use super::{Cell, Column, Table};
+use super::{Cell, Column, Kind, Table};
 
 /// Each thing becomes a row.
 pub struct Rows<T> {
@@ -49,6 +50,13 @@ impl<T> Rows<T> {
             Some(minor) => Cell::Money(Money::from_minor(minor)),
             None => Cell::Text(String::new()),
         })
+    }
+
+    /// A cell without a quantity is empty.
+    #[must_use]
+    pub fn quantity<Q: Into<Option<Quantity>>>(self, name: &'static str, quantity: impl Fn(&T) -> Q) -> Rows<T> {
+        let column = Column { name, kind: Kind::Quantity, summed: false };
+        self.column(column, |thing| quantity(thing).into().map_or(Cell::Text(String::new()), Cell::Quantity))
     }
 
     /// The sum of the last column over all rows is meaningful.

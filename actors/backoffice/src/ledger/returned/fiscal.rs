@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, HashMap};
 
 use messages::v1::receipt::{Receipt, ReceiptLine};
+use migrations::bulk::{self, Shape, VARIABLES_MAX};
 use migrations::entity::returned_fiscal;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
 
 use super::{Back, load};
-use crate::bulk::{self, Shape, VARIABLES_MAX};
 use crate::find_receipt;
 
 /// The line number for goods that are not in the sale.

@@ -17,7 +17,7 @@ use crate::amounts::is_vat_on_top;
 use crate::batch::Batch;
 use crate::xml::Writer;
 
-const DATE_TIME: &str = "%Y-%m-%dT%H:%M:%S";
+pub(super) const DATE_TIME: &str = "%Y-%m-%dT%H:%M:%S";
 const BUYER: &str = "Розничный покупатель";
 
 pub(super) fn documents(options: &CommerceMl, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
@@ -109,12 +109,7 @@ fn tender_name(kind: TenderKind) -> &'static str {
 
 fn item(xml: &mut Writer, options: &CommerceMl, line: &ReceiptLine, vat_on_top: bool) {
     xml.leaf("Ид", format!("{:.80}", id_of(&line.code.0))).leaf("Наименование", format!("{:.255}", line.name));
-    let (code, full_name, international, name) = match line.unit {
-        Unit::Piece => ("796", "Штука", "PCE", "шт"),
-        Unit::Kilogram => (KILOGRAM, "Килограмм", "KGM", "кг"),
-    };
-    xml.open("БазоваяЕдиница").attribute("Код", code).attribute("НаименованиеПолное", full_name);
-    xml.attribute("МеждународноеСокращение", international).text(name).close();
+    unit(xml, line.unit);
     xml.open("СтавкиНалогов").open("СтавкаНалога").leaf("Наименование", "НДС");
     xml.leaf("Ставка", rate_name(options, line.vat_rate)).close().close();
     let kind = if line.load { "Услуга" } else { "Товар" };
@@ -144,7 +139,16 @@ fn item(xml: &mut Writer, options: &CommerceMl, line: &ReceiptLine, vat_on_top: 
     });
 }
 
-fn taxes(xml: &mut Writer, options: &CommerceMl, sums: &[VatSum], vat_on_top: bool) {
+pub(super) fn unit(xml: &mut Writer, unit: Unit) {
+    let (code, full_name, international, name) = match unit {
+        Unit::Piece => ("796", "Штука", "PCE", "шт"),
+        Unit::Kilogram => (KILOGRAM, "Килограмм", "KGM", "кг"),
+    };
+    xml.open("БазоваяЕдиница").attribute("Код", code).attribute("НаименованиеПолное", full_name);
+    xml.attribute("МеждународноеСокращение", international).text(name).close();
+}
+
+pub(super) fn taxes(xml: &mut Writer, options: &CommerceMl, sums: &[VatSum], vat_on_top: bool) {
     list(xml, ["Налоги", "Налог"], sums, |xml, vat| {
         xml.leaf("Наименование", "НДС").leaf("УчтеноВСумме", !vat_on_top);
         xml.leaf("Сумма", vat.amount).leaf("Ставка", rate_name(options, vat.rate));
@@ -164,7 +168,7 @@ fn text(value: impl Display) -> Option<String> {
     Some(value.to_string())
 }
 
-fn properties(xml: &mut Writer, values: impl IntoIterator<Item = (&'static str, Option<String>)>) {
+pub(super) fn properties(xml: &mut Writer, values: impl IntoIterator<Item = (&'static str, Option<String>)>) {
     let present = values.into_iter().filter_map(|(name, value)| Some((name, value?)));
     list(
         xml,
@@ -177,7 +181,7 @@ fn properties(xml: &mut Writer, values: impl IntoIterator<Item = (&'static str, 
 }
 
 /// The schema allows no empty list.
-fn list<T>(
+pub(super) fn list<T>(
     xml: &mut Writer,
     [list, entry]: [&'static str; 2],
     values: impl IntoIterator<Item = T>,

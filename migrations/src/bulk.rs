@@ -3,12 +3,13 @@
 
 use std::fmt::Write as _;
 
-use migrations::writes::Writes;
 use sea_orm::sea_query::ArrayType;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Statement, Value};
 
+use crate::writes::Writes;
+
 /// SQLite's limit on bound values per statement (PostgreSQL allows 65,535).
-pub(crate) const VARIABLES_MAX: usize = 32_766;
+pub const VARIABLES_MAX: usize = 32_766;
 /// Rows per insert for SQLite. The driver keeps its last 100 statements compiled, and one of thousands of rows would
 /// take megabytes without ever being used again.
 const INSERT_ROWS_MAX: usize = 64;
@@ -16,26 +17,26 @@ const INSERT_ROWS_MAX: usize = 64;
 /// Describes an insert or upsert. A row's values come in the order `key`, `new`, `add`, `replace`. Table and column
 /// names are constants in the source, never outside input.
 #[derive(Debug)]
-pub(crate) struct Shape {
-    pub(crate) table: &'static str,
+pub struct Shape {
+    pub table: &'static str,
     /// The conflict key. If empty, a duplicate row is an error.
-    pub(crate) key: &'static [&'static str],
+    pub key: &'static [&'static str],
     /// Columns set only on insert.
-    pub(crate) new: &'static [&'static str],
+    pub new: &'static [&'static str],
     /// Columns that are added to those of an existing row.
-    pub(crate) add: &'static [&'static str],
+    pub add: &'static [&'static str],
     /// Columns that replace those of an existing row. With neither, the existing row stays.
-    pub(crate) replace: &'static [&'static str],
+    pub replace: &'static [&'static str],
 }
 
 impl Shape {
     /// A plain insert.
-    pub(crate) const fn new(table: &'static str, new: &'static [&'static str]) -> Shape {
+    pub const fn new(table: &'static str, new: &'static [&'static str]) -> Shape {
         Shape { table, key: &[], new, add: &[], replace: &[] }
     }
 
     /// An upsert that adds to existing totals.
-    pub(crate) const fn sums(table: &'static str, key: &'static [&'static str], add: &'static [&'static str]) -> Shape {
+    pub const fn sums(table: &'static str, key: &'static [&'static str], add: &'static [&'static str]) -> Shape {
         Shape { table, key, new: &[], add, replace: &[] }
     }
 
@@ -57,7 +58,7 @@ impl Shape {
 }
 
 /// Append a VALUES list of placeholders.
-pub(crate) fn places(sql: &mut String, backend: DbBackend, rows: usize, width: usize) {
+pub fn places(sql: &mut String, backend: DbBackend, rows: usize, width: usize) {
     sql.push_str("VALUES ");
     let mut number = 0;
     for row in 0..rows {
@@ -76,14 +77,14 @@ pub(crate) fn places(sql: &mut String, backend: DbBackend, rows: usize, width: u
 }
 
 /// Write rows, given as a flat list of values in column order.
-pub(crate) async fn write(transaction: &DatabaseTransaction, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
+pub async fn write(transaction: &DatabaseTransaction, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
     let mut writes = Writes::new(transaction);
     add(&mut writes, shape, values).await?;
     writes.flush().await
 }
 
 /// Like [`write`], as part of a batch of writes.
-pub(crate) async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
+pub async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
     let width = shape.columns().len();
     let backend = writes.transaction().get_database_backend();
     if backend == DbBackend::Postgres {

@@ -1,0 +1,58 @@
+//! Reads the datasets that a server holds, as values.
+
+use std::collections::BTreeMap;
+
+use messages::codec::from_body;
+use migrations::entity::dataset_row::{Column, Entity};
+use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
+use serde::de::DeserializeOwned;
+
+const PAGE_ROWS: usize = 2_000;
+
+/// The keys and bodies of the rows that are not deleted.
+pub fn live(dataset: &str) -> Select<Entity> {
+    let rows = Entity::find().select_only().columns([Column::Key, Column::Body]);
+    rows.filter(Column::Dataset.eq(dataset)).filter(Column::Deleted.eq(false))
+}
+
+fn decoded<T: DeserializeOwned>(key: &str, body: &[u8]) -> Result<T, DbErr> {
+    from_body(body).map_err(|error| DbErr::Custom(format!("the row \"{key}\" cannot be read: {error}")))
+}
+
+/// Passes every row to `see`, a page at a time.
+pub async fn scan<T: DeserializeOwned>(
+    db: &impl ConnectionTrait,
+    dataset: &str,
+    mut see: impl FnMut(String, T),
+) -> Result<(), DbErr> {
+    let mut after = String::new();
+    loop {
+        let page = live(dataset).filter(Column::Key.gt(&after)).order_by_asc(Column::Key).limit(PAGE_ROWS as u64);
+        let page: Vec<(String, Vec<u8>)> = page.into_tuple().all(db).await?;
+        let Some((last, _)) = page.last() else { return Ok(()) };
+        after = last.clone();
+        for (key, body) in page {
+            let row = decoded(&key, &body)?;
+            see(key, row);
+        }
+    }
+}
+
+/// Keys that are not there are left out.
+pub async fn by_keys<T: DeserializeOwned>(
+    db: &impl ConnectionTrait,
+    dataset: &str,
+    keys: impl IntoIterator<Item = &str>,
+) -> Result<BTreeMap<String, T>, DbErr> {
+    // PostgreSQL takes no text with a zero in it.
+    let keys: Vec<&str> = keys.into_iter().filter(|key| !key.contains('\0')).collect();
+    let mut found = BTreeMap::new();
+    for some in keys.chunks(PAGE_ROWS) {
+        let rows: Vec<(String, Vec<u8>)> =
+            live(dataset).filter(Column::Key.is_in(some.to_vec())).into_tuple().all(db).await?;
+        for (key, body) in rows {
+            found.insert(key.clone(), decoded(&key, &body)?);
+        }
+    }
+    Ok(found)
+}

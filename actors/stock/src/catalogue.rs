@@ -1,0 +1,180 @@
+//! Finds items by what people type or scan. The catalogue's dataset has no index but its key, so this keeps one.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use chrono::NaiveDate;
+use domain::barcode::in_store::{InStoreRules, Label};
+use domain::barcode::{self, Reading, Scanned};
+use domain::item::{Item, search_form};
+use domain::prices::ItemPrices;
+use domain::quantity::Quantity;
+use domain::rounding::quantity_for;
+use link::datasets::read::{by_keys, scan};
+use messages::codec::from_body;
+use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS};
+use messages::v1::promotions::PRICES;
+use migrations::bulk::{self, Shape};
+use sea_orm::{ConnectionTrait, DbErr};
+
+use crate::Stock;
+use crate::rows::{self, unreadable, values};
+
+const VERSION: &str = "catalogue";
+const STEP_ITEMS: i64 = 2_000;
+/// Ten million items.
+const STEPS_MAX: usize = 5_000;
+const ITEM: Shape = Shape::new("stock_item", &["code", "name", "search", "item_group", "barcodes"]);
+const BARCODE: Shape = Shape::new("stock_barcode", &["item", "barcode"]);
+
+impl Stock {
+    /// Brings the index up to the catalogue's version.
+    pub(crate) async fn index_catalogue(&self) -> Result<(), DbErr> {
+        let reader = &self.database.reader;
+        for _ in 0..STEPS_MAX {
+            if rows::setting::<u64>(reader, VERSION).await? >= link::datasets::version(reader, ITEMS).await? {
+                break;
+            }
+            let to = self.begin().await?.to;
+            let head = i64::try_from(link::datasets::version(&to, ITEMS).await?).unwrap_or(i64::MAX);
+            let text = "SELECT key, version, deleted, body FROM dataset_row WHERE dataset = ? AND version > ? ORDER BY version LIMIT ?";
+            let changed: Vec<(String, i64, bool, Vec<u8>)> =
+                rows::all(&to, text, values![ITEMS, rows::setting::<i64>(&to, VERSION).await?, STEP_ITEMS]).await?;
+            for text in ["DELETE FROM stock_item WHERE code IN", "DELETE FROM stock_barcode WHERE item IN"] {
+                rows::among::<String>(&to, text, values![], changed.iter().map(|row| row.0.as_str()).collect()).await?;
+            }
+            let (mut items, mut barcodes) = (Vec::new(), Vec::new());
+            for (code, _, _, body) in changed.iter().filter(|row| !row.2) {
+                let item: Item = from_body(body).map_err(unreadable)?;
+                let keys = item
+                    .barcodes
+                    .iter()
+                    .map(|it| barcode::key(it))
+                    .chain(item.plu.map(|plu| plu_key(&plu.to_string())));
+                let keys: BTreeSet<String> = keys.chain([name_key(&item.name)]).collect();
+                barcodes.extend(keys.into_iter().flat_map(|key| values![code, key]));
+                let search = search_form(&format!("{code} {}", item.name));
+                items.extend(values![
+                    code,
+                    item.name,
+                    search,
+                    item.group.unwrap_or_default(),
+                    item.barcodes.join("\n")
+                ]);
+            }
+            bulk::write(&to, &ITEM, items).await?;
+            bulk::write(&to, &BARCODE, barcodes).await?;
+            rows::set(&to, VERSION, changed.last().map_or(head, |row| row.1).to_string()).await?;
+            to.commit().await?;
+        }
+        Ok(())
+    }
+}
+
+/// Numbers on scales and names share the index of barcodes, which have no line breaks.
+fn plu_key(number: &str) -> String {
+    format!("plu\n{}", number.trim_start_matches('0'))
+}
+
+fn name_key(name: &str) -> String {
+    format!("name\n{}", search_form(name))
+}
+
+pub(crate) async fn items(db: &impl ConnectionTrait, codes: Vec<&str>) -> Result<BTreeMap<String, Item>, DbErr> {
+    by_keys(db, ITEMS, codes).await
+}
+
+/// Names by code.
+pub(crate) struct Names(BTreeMap<String, String>);
+
+impl Names {
+    pub(crate) async fn of(db: &impl ConnectionTrait, codes: Vec<&str>) -> Result<Names, DbErr> {
+        let found =
+            rows::among::<(String, String)>(db, "SELECT code, name FROM stock_item WHERE code IN", values![], codes);
+        Ok(Names(found.await?.into_iter().collect()))
+    }
+
+    /// Empty if the item is not in the catalogue.
+    pub(crate) fn get(&self, code: &str) -> &str {
+        self.0.get(code).map_or("", String::as_str)
+    }
+}
+
+/// What a code, a barcode or a whole name stands for.
+#[derive(Clone, Debug)]
+pub(crate) struct Meant {
+    pub(crate) item: String,
+    /// The pieces of a pack, or the weight on a label.
+    pub(crate) each: Quantity,
+    pub(crate) expires: Option<NaiveDate>,
+}
+
+pub(crate) struct Finder<'a, C> {
+    db: &'a C,
+    rules: InStoreRules,
+    today: NaiveDate,
+}
+
+impl<'a, C: ConnectionTrait> Finder<'a, C> {
+    pub(crate) async fn new(db: &'a C, today: NaiveDate) -> Result<Finder<'a, C>, DbErr> {
+        let mut rules = Vec::new();
+        scan(db, BARCODE_RULES, |_, rule: BarcodeRule| rules.extend(rule.checked())).await?;
+        Ok(Finder { db, rules: InStoreRules::new(rules), today })
+    }
+
+    /// `None` if no item has the key, or several have.
+    async fn only(&self, key: String) -> Result<Option<String>, DbErr> {
+        let mut found: Vec<String> =
+            rows::all(self.db, "SELECT item FROM stock_barcode WHERE barcode = ? LIMIT 2", values![key]).await?;
+        Ok(found.pop().filter(|_| found.is_empty()))
+    }
+
+    async fn coded(&self, code: &str) -> Result<Option<String>, DbErr> {
+        rows::one(self.db, "SELECT code FROM stock_item WHERE code = ?", values![code]).await
+    }
+
+    pub(crate) async fn find(&self, text: &str) -> Result<Option<Meant>, DbErr> {
+        let (text, one) = (text.replace('\0', ""), |item| Meant { item, each: Quantity::ONE, expires: None });
+        if let Some(item) = self.coded(&text).await? {
+            return Ok(Some(one(item)));
+        }
+        let scanned = Scanned::parse(&text);
+        let (code, each, expires) = match &scanned.reading {
+            Reading::Elements(read) => {
+                let expires = read.date("17", self.today).or(read.date("15", self.today));
+                (read.gtin().unwrap_or(&scanned.text), read.net_weight().or(read.count()), expires)
+            }
+            Reading::Gtin(gtin) => (gtin.as_str(), None, None),
+            _ => (scanned.text.as_str(), None, None),
+        };
+        let key = barcode::key(code);
+        if let Some(item) = self.only(key.clone()).await? {
+            let prices: BTreeMap<String, ItemPrices> = by_keys(self.db, PRICES, [item.as_str()]).await?;
+            let packs = prices
+                .values()
+                .flat_map(|it| &it.entries)
+                .filter_map(|entry| Some((entry.version, entry.pack.as_ref()?)));
+            let pack = packs.filter(|(_, pack)| barcode::key(&pack.barcode) == key).max();
+            let pieces = pack.map(|(_, pack)| Quantity::from_thousandths(i64::from(pack.pieces) * 1_000));
+            return Ok(Some(Meant { item, each: each.or(pieces).unwrap_or(Quantity::ONE), expires }));
+        }
+        match self.rules.read(&scanned.text) {
+            Some(Ok(label)) => self.labelled(label).await,
+            _ => Ok(self.only(name_key(&text)).await?.map(one)),
+        }
+    }
+
+    async fn labelled(&self, label: Label) -> Result<Option<Meant>, DbErr> {
+        let (Label::Weight { item, .. } | Label::Pieces { item, .. } | Label::Price { item, .. }) = &label else {
+            return Ok(None);
+        };
+        let Some(item) = self.only(plu_key(item)).await?.or(self.coded(item).await?) else { return Ok(None) };
+        let each = match label {
+            Label::Weight { quantity, .. } | Label::Pieces { quantity, .. } => Some(quantity),
+            Label::Price { amount, .. } => {
+                items(self.db, vec![&item]).await?.get(&item).and_then(|it| quantity_for(amount, it.price))
+            }
+            Label::Number { .. } => None,
+        };
+        Ok(each.map(|each| Meant { item, each, expires: None }))
+    }
+}

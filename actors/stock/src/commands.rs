@@ -1,0 +1,36 @@
+//! `hq-node stock rebuild`.
+
+use std::io::Write;
+use std::process::ExitCode;
+
+use clap::Subcommand;
+use program::commands::Run;
+use program::office::Office;
+use runtime::clock::Clock;
+
+use crate::Stock;
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// The stock ledger.
+    #[command(subcommand)]
+    Stock(Action),
+}
+
+#[derive(Debug, Subcommand)]
+pub enum Action {
+    /// Compute stock and cost again from receipts and documents, and say what differed. Stop the head office first.
+    Rebuild(Office),
+}
+
+impl Run for Command {
+    async fn run(self) -> anyhow::Result<ExitCode> {
+        let Command::Stock(Action::Rebuild(at)) = self;
+        let database = at.existing().await?;
+        let _claim = at.claim()?;
+        let (all, differed) = Stock::new(database.clone(), Clock::system()).rebuild().await?;
+        writeln!(std::io::stdout(), "{all} balances were computed again; {differed} differed")?;
+        database.close().await?;
+        Ok(ExitCode::SUCCESS)
+    }
+}

@@ -1,0 +1,191 @@
+//! Keeps documents and their history.
+
+pub(crate) mod posting;
+
+use domain::require;
+use domain::stock::document::{Document, Kind, State};
+use domain::validation::Mistake;
+use domain::word::word_of;
+use migrations::bulk::{self, Shape};
+use sea_orm::{ConnectionTrait, DbErr, Value};
+
+use crate::rows::{self, from_json, to_json, values};
+use crate::{Change, Error, Stock};
+
+const DOCUMENT: Shape = Shape {
+    key: &["id"],
+    replace: &[
+        "number",
+        "state",
+        "day",
+        "party",
+        "reference",
+        "basis",
+        "replaces",
+        "is_open",
+        "lines",
+        "amount",
+        "body",
+    ],
+    ..Shape::new("stock_document", &["store", "kind"])
+};
+
+/// `filter` follows `WHERE`.
+pub(crate) async fn find(db: &impl ConnectionTrait, filter: &str, values: Vec<Value>) -> Result<Vec<Document>, DbErr> {
+    let bodies: Vec<String> = rows::all(db, &format!("SELECT body FROM stock_document WHERE {filter}"), values).await?;
+    bodies.iter().map(|body| from_json(body)).collect()
+}
+
+pub(crate) async fn get(db: &impl ConnectionTrait, id: i64) -> Result<Document, Error> {
+    find(db, "id = ?", values![id]).await?.pop().ok_or(Error::Unknown)
+}
+
+/// The posted deliveries of an order, or the arrivals of a transfer.
+pub(crate) async fn answers(db: &impl ConnectionTrait, id: i64) -> Result<Vec<Document>, DbErr> {
+    find(db, "basis = ? AND state = 'posted' ORDER BY id", values![id]).await
+}
+
+/// Gives a new document its id.
+pub(crate) async fn store(change: &Change, document: &mut Document) -> Result<(), DbErr> {
+    if document.id == 0 {
+        let last = rows::one(&change.to, "SELECT COALESCE(MAX(id), 0) FROM stock_document", values![]).await?;
+        document.id = last.unwrap_or(0_i64) + 1;
+    }
+    document.version += 1;
+    // An order is done with its first delivery; a transfer when all has arrived.
+    let is_open = document.state == State::Posted
+        && match document.kind {
+            Kind::Order => answers(&change.to, document.id).await?.is_empty(),
+            Kind::Transfer => !document.outstanding(&answers(&change.to, document.id).await?).is_empty(),
+            _ => false,
+        };
+    let Document { id, store, kind, number, state, party, reference, basis, replaces, .. } = &*document;
+    let (day, lines) =
+        (document.at.unwrap_or(change.now).date_naive(), i64::try_from(document.lines.len()).unwrap_or(0));
+    let mut row = values![*id, store, word_of(kind), *number, word_of(state), day, party, reference, *basis, *replaces];
+    row.extend(values![is_open, lines, document.amount().minor(), to_json(document)]);
+    bulk::write(&change.to, &DOCUMENT, row).await
+}
+
+/// Adds a line to the history of a document, or with id 0 to that of the periods.
+pub(crate) async fn note(change: &Change, id: i64, who: &str, action: &str, detail: String) -> Result<(), DbErr> {
+    let text = "INSERT INTO stock_change (document, number, at_ms, who, action, detail) \
+                SELECT ?, COALESCE(MAX(number), 0) + 1, ?, ?, ?, ? FROM stock_change WHERE document = ?";
+    rows::run(&change.to, text, values![id, change.now.timestamp_millis(), who, action, detail, id]).await.map(drop)
+}
+
+/// A draft that will replace `posted`.
+pub(crate) fn correction(posted: Document) -> Document {
+    Document { replaces: posted.id, id: 0, number: 0, version: 0, state: State::Draft, ..posted }
+}
+
+fn check_unchanged(known: &Document, version: u32) -> Result<(), Mistake> {
+    require!(known.state == State::Draft, "", "bad-not-draft");
+    require!(known.version == version, "", "bad-changed");
+    Ok(())
+}
+
+/// The first changed quantities, for the history.
+fn changes(before: &Document, after: &Document) -> String {
+    const NAMED_MAX: usize = 10;
+    let (old, new) = (before.quantities(), after.quantities());
+    let items = new.keys().chain(old.keys().filter(|item| !new.contains_key(*item)));
+    let shown = |quantity: Option<&_>| quantity.map_or_else(|| web::texts::NOTHING.to_owned(), ToString::to_string);
+    let changed = items.filter(|item| old.get(*item) != new.get(*item));
+    let mut named: Vec<String> = changed
+        .take(NAMED_MAX + 1)
+        .map(|item| format!("{item}: {} → {}", shown(old.get(item)), shown(new.get(item))))
+        .collect();
+    named.get_mut(NAMED_MAX).into_iter().for_each(|last| *last = "…".to_owned());
+    named.extend((before.amount() != after.amount()).then(|| format!("Σ {} → {}", before.amount(), after.amount())));
+    named.join("; ")
+}
+
+async fn save(change: &Change, who: &str, mut document: Document) -> Result<Document, Error> {
+    document.check()?;
+    let mut before = Document::default();
+    if document.id != 0 {
+        before = get(&change.to, document.id).await?;
+        check_unchanged(&before, document.version)?;
+        (document.kind, document.store) = (before.kind, before.store.clone());
+    }
+    (document.state, document.number) = (State::Draft, 0);
+    store(change, &mut document).await?;
+    note(change, document.id, who, "saved", changes(&before, &document)).await?;
+    Ok(document)
+}
+
+impl Stock {
+    pub async fn document(&self, id: i64) -> Result<Document, Error> {
+        get(&self.database.reader, id).await
+    }
+
+    /// Stores a draft: a new one if its id is 0, else in place of the one with its id and version.
+    pub async fn save(&self, who: &str, document: Document) -> Result<Document, Error> {
+        let change = self.begin().await?;
+        let document = save(&change, who, document).await?;
+        change.to.commit().await?;
+        Ok(document)
+    }
+
+    /// Stores and posts a document, or does neither.
+    pub async fn enter(&self, who: &str, document: Document) -> Result<Document, Error> {
+        self.index_catalogue().await?;
+        let change = self.begin().await?;
+        let document = posting::post(&change, who, save(&change, who, document).await?).await?;
+        change.to.commit().await?;
+        Ok(document)
+    }
+
+    /// Posts a draft, unless it has changed since `version`.
+    pub async fn post(&self, who: &str, id: i64, version: u32) -> Result<Document, Error> {
+        let change = self.begin().await?;
+        let draft = get(&change.to, id).await?;
+        check_unchanged(&draft, version)?;
+        let document = posting::post(&change, who, draft).await?;
+        change.to.commit().await?;
+        Ok(document)
+    }
+
+    pub async fn reverse(&self, who: &str, id: i64) -> Result<(), Error> {
+        let change = self.begin().await?;
+        posting::reverse(&change, who, get(&change.to, id).await?).await?;
+        Ok(change.to.commit().await?)
+    }
+
+    /// Throws a draft away. It keeps its id and its history.
+    pub async fn delete(&self, who: &str, id: i64, version: u32) -> Result<(), Error> {
+        let change = self.begin().await?;
+        let mut draft = get(&change.to, id).await?;
+        check_unchanged(&draft, version)?;
+        draft.state = State::Deleted;
+        store(&change, &mut draft).await?;
+        note(&change, id, who, "deleted", String::new()).await?;
+        Ok(change.to.commit().await?)
+    }
+
+    /// A draft that corrects a posted document.
+    pub async fn correct(&self, who: &str, id: i64) -> Result<Document, Error> {
+        let open = find(&self.database.reader, "replaces = ? AND state = 'draft'", values![id]).await?.pop();
+        match open {
+            Some(draft) => Ok(draft),
+            None => self.save(who, correction(self.document(id).await?)).await,
+        }
+    }
+
+    /// A draft that receives what an order or a transfer has not brought yet.
+    pub async fn receive(&self, who: &str, id: i64) -> Result<Document, Error> {
+        let reader = &self.database.reader;
+        if let Some(draft) = find(reader, "basis = ? AND state = 'draft' AND replaces = 0", values![id]).await?.pop() {
+            return Ok(draft);
+        }
+        let basis = get(reader, id).await?;
+        let (kind, store, party) = match (basis.kind, basis.state) {
+            (Kind::Order, State::Posted) => (Kind::Delivery, &basis.store, &basis.party),
+            (Kind::Transfer, State::Posted) => (Kind::Arrival, &basis.party, &basis.store),
+            _ => return Err(domain::mistake!("", "bad-basis").into()),
+        };
+        let lines = basis.outstanding(&answers(reader, id).await?);
+        self.save(who, Document { party: party.clone(), basis: id, lines, ..Document::new(kind, store) }).await
+    }
+}

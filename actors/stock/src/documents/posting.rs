@@ -1,0 +1,249 @@
+//! Posts and reverses documents, and carries a change of cost on to other stores and to products.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use chrono::Days;
+use domain::item::Item;
+use domain::quantity::Quantity;
+use domain::stock::document::{Document, Kind, Line, State};
+use domain::stock::{self, Key, Movement, PER_LINE, Value};
+use domain::validation::Mistake;
+use domain::word::word_of;
+use domain::{mistake, require};
+use migrations::{bulk, incidents};
+use sea_orm::DbErr;
+use uuid::Uuid;
+
+use super::{answers, find, get, note, store};
+use crate::ledger::{self, Booking, Cause, Stored};
+use crate::rows::{self, values};
+use crate::sales::FRESH;
+use crate::{Change, Error, catalogue, setup};
+
+/// Documents that one change revalues in turn. Values only flow forward in time, so the work always ends.
+const SOURCES_MAX: usize = 1_000_000;
+/// Items that an incident names.
+const NAMED_MAX: usize = 10;
+
+pub(super) async fn post(change: &Change, who: &str, mut document: Document) -> Result<Document, Error> {
+    let to = &change.to;
+    document.at.get_or_insert(change.now);
+    // They are booked together with the new movements, so that what follows is revalued once.
+    let mut reversals = Vec::new();
+    if document.replaces != 0 {
+        let old = get(to, document.replaces).await?;
+        let is_same = (old.kind, &old.store, old.basis) == (document.kind, &document.store, document.basis);
+        is_same.then_some(()).ok_or_else(|| mistake!("", "bad-basis"))?;
+        if old.state != State::Reversed {
+            reversals = cancel(change, who, old).await?;
+        }
+        let other = find(to, "replaces = ? AND state = 'posted'", values![document.replaces]).await?;
+        other.is_empty().then_some(()).ok_or_else(|| mistake!("", "bad-not-posted"))?;
+    }
+    complete(change, &mut document).await?;
+    document.check_posting(change.now, change.closed)?;
+    check_references(change, &document).await?;
+    let last = "SELECT COALESCE(MAX(number), 0) FROM stock_document WHERE store = ? AND kind = ?";
+    let last = rows::one(to, last, values![&document.store, word_of(&document.kind)]).await?;
+    (document.number, document.state) = (last.unwrap_or(0_i64) + 1, State::Posted);
+    store(change, &mut document).await?;
+    note(change, document.id, who, "posted", String::new()).await?;
+    if document.kind != Kind::Order {
+        begin_keeping(change, &document).await?;
+    }
+    book(change, &document, [reversals, document.movements()].concat(), Cause::Document(document.id)).await?;
+    setup::learn(change, &document).await?;
+    update_basis(change, &document).await?;
+    Ok(document)
+}
+
+pub(super) async fn reverse(change: &Change, who: &str, document: Document) -> Result<(), Error> {
+    let reversals = cancel(change, who, document.clone()).await?;
+    book(change, &document, reversals, Cause::Document(document.id)).await?;
+    update_basis(change, &Document { state: State::Reversed, ..document }).await
+}
+
+/// Marks a document as reversed. Returns the movements that must be booked for that.
+async fn cancel(change: &Change, who: &str, mut document: Document) -> Result<Vec<Movement>, Error> {
+    check_reversal(&document, &answers(&change.to, document.id).await?)?;
+    document.check_open(change.closed)?;
+    document.state = State::Reversed;
+    store(change, &mut document).await?;
+    note(change, document.id, who, "reversed", String::new()).await?;
+    let reversal = |Stored { movement, .. }| {
+        let key = Key { line: -movement.key.line, ..movement.key };
+        Movement { key, quantity: -movement.quantity, kind: stock::Kind::Reversal, cost: None, ..movement }
+    };
+    Ok(ledger::of_document(&change.to, document.id).await?.into_iter().map(reversal).collect())
+}
+
+fn check_reversal(document: &Document, answers: &[Document]) -> Result<(), Mistake> {
+    require!(document.state == State::Posted, "", "bad-not-posted");
+    require!(answers.is_empty(), "", "bad-answered");
+    Ok(())
+}
+
+/// Adds what follows from the catalogue, the recipes and the stock.
+async fn complete(change: &Change, document: &mut Document) -> Result<(), Error> {
+    let (to, at) = (&change.to, document.at.unwrap_or(change.now));
+    let codes: BTreeSet<String> = document.lines.iter().map(|line| line.item.clone()).collect();
+    let items: BTreeMap<String, Item> = catalogue::items(to, codes.iter().map(String::as_str).collect()).await?;
+    let recipes = setup::recipes_of(to, codes.iter().map(String::as_str).collect()).await?;
+    // Goods that have left the catalogue may still be in stock.
+    let gone = codes.iter().filter(|code| !items.contains_key(*code)).map(String::as_str).collect();
+    let stocked = ledger::balances(to, &document.store, gone).await?;
+    let kind = document.kind;
+    for (line, number) in document.lines.iter_mut().zip(1..) {
+        let (item, field) = (items.get(&line.item), format!("{number}.item"));
+        if item.is_none() && kind != Kind::Arrival && !stocked.contains_key(&line.item) {
+            return Err(mistake!(field, "bad-item", given = line.item).into());
+        }
+        if recipes.is_made_to_order(&line.item, at.timestamp_millis())
+            && matches!(kind, Kind::Delivery | Kind::Production)
+        {
+            return Err(mistake!(field, "bad-not-stocked", given = line.item).into());
+        }
+        if kind.has_supplier() {
+            line.vat = line.vat.or(item.map(|item| item.vat));
+        }
+        if kind == Kind::Production {
+            // A back-dated production may be older than the item's first recipe.
+            let first_ms = recipes.0.get(&line.item).and_then(|all| all.keys().next().copied());
+            let first_ms = first_ms.ok_or_else(|| mistake!(field, "bad-no-recipe", given = line.item))?;
+            line.parts = recipes.parts(&line.item, line.quantity, at.timestamp_millis().max(first_ms));
+            let shelf_life = item.and_then(|item| item.shelf_life_days);
+            line.expires =
+                line.expires.or(shelf_life.and_then(|days| at.date_naive().checked_add_days(Days::new(days.into()))));
+        }
+    }
+    if kind == Kind::Count && document.is_full {
+        let text = format!(
+            "SELECT item FROM stock_movement WHERE store = ? AND place = ? AND at_ms <= ? GROUP BY item HAVING {} <> 0",
+            rows::sum("quantity")
+        );
+        let there: Vec<String> =
+            rows::all(to, &text, values![&document.store, &document.place, at.timestamp_millis()]).await?;
+        document
+            .lines
+            .extend(there.into_iter().filter(|item| !codes.contains(item)).map(|item| Line::new(item, Quantity::ZERO)));
+    }
+    Ok(())
+}
+
+async fn check_references(change: &Change, document: &Document) -> Result<(), Error> {
+    let (to, party) = (&change.to, &document.party);
+    if document.kind.has_supplier() && !setup::suppliers(to).await?.contains_key(party) {
+        return Err(mistake!("supplier", "bad-supplier", given = party).into());
+    }
+    if document.kind == Kind::Transfer && !setup::stores(to).await?.contains(party) {
+        return Err(mistake!("to_store", "bad-store", given = party).into());
+    }
+    if document.kind == Kind::Delivery && !document.reference.is_empty() {
+        let text = "SELECT number FROM stock_document WHERE party = ? AND kind = 'delivery' AND store = ? \
+                    AND reference = ? AND day > ? AND state = 'posted'";
+        // Suppliers number their invoices from 1 again every year.
+        let since = document.at.unwrap_or(change.now).date_naive() - Days::new(300);
+        if let Some(number) =
+            rows::one::<i64>(to, text, values![party, &document.store, &document.reference, since]).await?
+        {
+            return Err(
+                mistake!("reference", "bad-invoice-twice", given = format!("{}-{number}", document.store)).into()
+            );
+        }
+    }
+    if document.basis == 0 && document.kind != Kind::Arrival {
+        return Ok(());
+    }
+    let basis = find(to, "id = ? AND state = 'posted'", values![document.basis]).await?.pop().unwrap_or_default();
+    match (document.kind, basis.kind) {
+        (Kind::Delivery, Kind::Order) if basis.store == document.store && basis.party == *party => Ok(()),
+        (Kind::Arrival, Kind::Transfer) if basis.party == document.store && basis.store == *party => {
+            Ok(document.check_arrival(&basis, &answers(to, basis.id).await?)?)
+        }
+        _ => Err(mistake!("", "bad-basis").into()),
+    }
+}
+
+/// A store keeps stock from the moment of its earliest document.
+async fn begin_keeping(change: &Change, document: &Document) -> Result<(), DbErr> {
+    let (to, store) = (&change.to, &document.store);
+    let since_ms = document.lines.iter().map(|line| document.moment_of(line).timestamp_millis()).min();
+    bulk::write(to, &ledger::STORE, values![store, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
+    let text = "UPDATE stock_store SET since_ms = ? WHERE store = ? AND (since_ms IS NULL OR since_ms > ?)";
+    if rows::run(to, text, values![since_ms, store, since_ms]).await? > 0 {
+        rows::run(to, "UPDATE stock_cursor SET seen = posted, version = ? WHERE store = ?", values![FRESH, store])
+            .await?;
+    }
+    Ok(())
+}
+
+/// Books movements of a document, and all that follows from them.
+pub(crate) async fn book(
+    change: &Change,
+    document: &Document,
+    movements: Vec<Movement>,
+    cause: Cause,
+) -> Result<(), DbErr> {
+    let mut sources = BTreeSet::from_iter(match document.kind {
+        Kind::Order => return Ok(()),
+        Kind::Arrival => Some(document.basis),
+        Kind::Production => Some(document.id),
+        _ => None,
+    });
+    sources.extend(Booking::new(change, &document.store, cause).write(movements).await?);
+    follow_sources(change, sources, cause).await
+}
+
+/// Books again what these transfers and productions bring in, and so on while values change.
+pub(crate) async fn follow_sources(change: &Change, mut sources: BTreeSet<i64>, cause: Cause) -> Result<(), DbErr> {
+    for _ in 0..SOURCES_MAX {
+        let Some(id) = sources.pop_first() else { return Ok(()) };
+        let Some(source) = find(&change.to, "id = ? AND state = 'posted'", values![id]).await?.pop() else { continue };
+        let mut taken = BTreeMap::<i64, Value>::new();
+        for row in ledger::of_document(&change.to, id).await? {
+            if matches!(row.movement.kind, stock::Kind::Dispatch | stock::Kind::Ingredient) {
+                let sum = taken.entry(row.movement.key.line / PER_LINE).or_default();
+                *sum = *sum - row.effect.value;
+            }
+        }
+        let (store, movements) = match source.kind {
+            Kind::Transfer => {
+                let mut arrivals = answers(&change.to, id).await?;
+                arrivals.sort_by_key(|arrival| arrival.at);
+                (&source.party, source.arrivals(&arrivals, &taken))
+            }
+            _ => (&source.store, source.products(&taken)),
+        };
+        if !movements.is_empty() {
+            sources.extend(Booking::new(change, store, cause).write(movements).await?);
+        }
+    }
+    Err(DbErr::Custom(format!("a change of cost reaches more than {SOURCES_MAX} documents")))
+}
+
+/// Opens or closes the order or the transfer. Goods that did not arrive are an incident.
+async fn update_basis(change: &Change, document: &Document) -> Result<(), Error> {
+    if document.basis == 0 {
+        return Ok(());
+    }
+    let mut basis = get(&change.to, document.basis).await?;
+    store(change, &mut basis).await?;
+    let missing = basis.outstanding(&answers(&change.to, basis.id).await?);
+    if document.kind == Kind::Arrival && document.state == State::Posted && !missing.is_empty() {
+        let named: Vec<_> =
+            missing.iter().take(NAMED_MAX).map(|line| format!("{} of {}", line.quantity, line.item)).collect();
+        let more = if missing.len() > NAMED_MAX { " and more" } else { "" };
+        let (from, number, to) = (&basis.store, basis.number, &document.store);
+        let text = format!(
+            "Transfer {from}-{number} reached {to} without {}{more}. The rest is still on the way.",
+            named.join(", ")
+        );
+        let (about, at_ms) = (document.id.to_string(), change.now.timestamp_millis());
+        incidents::write(
+            &change.to,
+            incidents::row("transfer_short", Uuid::nil(), (to.clone(), 0), at_ms, &about, text).into(),
+        )
+        .await?;
+    }
+    Ok(())
+}

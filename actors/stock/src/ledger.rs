@@ -1,0 +1,219 @@
+//! Books movements: puts each in its place in time, values it and all that follow, and updates the sums.
+
+mod stored;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use chrono::NaiveDate;
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::stock::{Balance, Effect, Key, Kind, Movement, Value};
+use messages::codec::{from_body, to_body};
+use migrations::bulk::{self, Shape};
+use sea_orm::{ConnectionTrait, DbErr};
+
+use crate::Change;
+use crate::rows::{self, unreadable, values};
+pub(crate) use stored::{Stored, of_document, read};
+
+/// Every so many movements of an item carry the balance after them, from which a late one is folded in.
+const CHECKPOINT_EVERY: u64 = 32;
+/// Tills of one store report in no order. Receipts that are later than this are logged as a revaluation.
+const LATE_MS: i64 = 3_600_000;
+/// Values that wait to be written.
+const WAITING_MAX: usize = 100_000;
+/// In the sums of days.
+pub(crate) const SHORTFALL: &str = "shortfall";
+
+/// Why movements are booked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Cause {
+    Document(i64),
+    Receipts,
+    /// No revaluation is logged.
+    Rebuild,
+}
+
+/// What is added to the sums of a day.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct DaySums {
+    quantity: Quantity,
+    value: Value,
+    sold: Quantity,
+    revenue: Money,
+}
+
+/// One store's part of a change. Nothing counts before [`Booking::write`].
+pub(crate) struct Booking<'a> {
+    change: &'a Change,
+    store: &'a str,
+    cause: Cause,
+    movements: Vec<sea_orm::Value>,
+    balances: Vec<sea_orm::Value>,
+    revaluations: Vec<sea_orm::Value>,
+    days: BTreeMap<(NaiveDate, &'static str, String, String), DaySums>,
+    /// Of the store: its value, and how many items are in stock and negative.
+    totals: (Value, i64, i64),
+    /// Transfers and productions whose outgoing value has changed.
+    sources: BTreeSet<i64>,
+}
+
+pub(crate) async fn balances(
+    db: &impl ConnectionTrait,
+    store: &str,
+    items: Vec<&str>,
+) -> Result<BTreeMap<String, Balance>, DbErr> {
+    let text = "SELECT item, balance FROM stock_balance WHERE store = ? AND item IN";
+    let found: Vec<(String, Vec<u8>)> = rows::among(db, text, values![store], items).await?;
+    found.into_iter().map(|(item, body)| Ok((item, from_body(&body).map_err(unreadable)?))).collect()
+}
+
+impl<'a> Booking<'a> {
+    pub(crate) fn new(change: &'a Change, store: &'a str, cause: Cause) -> Booking<'a> {
+        let (movements, balances, revaluations, days, totals, sources) = Default::default();
+        Booking { change, store, cause, movements, balances, revaluations, days, totals, sources }
+    }
+
+    fn day(&mut self, day: NaiveDate, kind: &'static str, item: &str, about: &str) -> &mut DaySums {
+        let first_open = self.change.closed.and_then(|closed| closed.succ_opt()).unwrap_or(day);
+        self.days.entry((day.max(first_open), kind, item.to_owned(), about.to_owned())).or_default()
+    }
+
+    /// What a line of a receipt brought in, without VAT. Negative for a return.
+    pub(crate) fn sold(&mut self, day: NaiveDate, kind: Kind, item: &str, quantity: Quantity, revenue: Money) {
+        let sums = self.day(day, kind.into(), item, "");
+        (sums.sold, sums.revenue) = (sums.sold + quantity, sums.revenue + revenue);
+    }
+
+    /// A movement with a known key replaces the cost of that one. Returns the documents on which others must follow.
+    pub(crate) async fn write(mut self, movements: Vec<Movement>) -> Result<BTreeSet<i64>, DbErr> {
+        let (to, store) = (&self.change.to, self.store);
+        let mut items = BTreeMap::<String, Vec<Movement>>::new();
+        for movement in movements {
+            items.entry(movement.item.clone()).or_default().push(movement);
+        }
+        let mut known = balances(to, store, items.keys().map(String::as_str).collect()).await?;
+        for (item, new) in items {
+            self.fold(&item, known.remove(&item).unwrap_or_default(), new).await?;
+            if self.movements.len() > WAITING_MAX {
+                bulk::write(to, &stored::SHAPE, std::mem::take(&mut self.movements)).await?;
+            }
+        }
+        let mut days = Vec::new();
+        for ((day, kind, item, about), sums) in self.days.into_iter().filter(|(_, sums)| *sums != DaySums::default()) {
+            days.extend(values![store, day, kind, item, about, sums.quantity.thousandths()]);
+            days.extend(values![sums.value.average.minor(), sums.value.fifo.minor()]);
+            days.extend(values![sums.sold.thousandths(), sums.revenue.minor()]);
+        }
+        let (value, in_stock, negative) = self.totals;
+        let totals = values![store, value.average.minor(), value.fifo.minor(), in_stock, negative];
+        let all = [
+            (&stored::SHAPE, self.movements),
+            (&BALANCE, self.balances),
+            (&DAY, days),
+            (&REVALUATION, self.revaluations),
+            (&STORE, totals),
+        ];
+        for (shape, values) in all {
+            bulk::write(to, shape, values).await?;
+        }
+        Ok(self.sources)
+    }
+
+    async fn fold(&mut self, item: &str, before: Balance, new: Vec<Movement>) -> Result<(), DbErr> {
+        let first_ms = new.iter().map(|movement| movement.key.at_ms).min().unwrap_or_default();
+        let is_late = before.movements > 0 && first_ms <= before.last_ms;
+        let (mut balance, old) = match is_late {
+            true => stored::since_checkpoint(&self.change.to, self.store, item, first_ms).await?,
+            false => (before.clone(), stored::Tail::default()),
+        };
+        let mut reversed = old.reversed;
+        reversed.extend(new.iter().filter(|it| it.kind == Kind::Reversal).map(|it| it.key.number));
+        let mut all: BTreeMap<Key, (Movement, Option<Stored>)> =
+            old.rows.into_iter().map(|row| (row.movement.key, (row.movement.clone(), Some(row)))).collect();
+        for movement in new {
+            let known = all.remove(&movement.key).and_then(|(_, row)| row);
+            all.insert(movement.key, (movement, known));
+        }
+        let (mut revalued, mut difference) = (0_i64, Value::default());
+        for (key, (movement, known)) in all {
+            let is_void = key.till == 0 && reversed.contains(&key.number);
+            let effect = if is_void { balance.skip(&movement) } else { balance.apply(&movement) };
+            let checkpoint = balance.movements.is_multiple_of(CHECKPOINT_EVERY).then(|| to_body(&balance));
+            let row = Stored { movement, effect, checkpoint };
+            if known.as_ref() == Some(&row) {
+                continue;
+            }
+            let was = known.as_ref().map(|known| known.effect);
+            if let Some(was) = was.filter(|was| *was != effect && !is_void) {
+                (revalued, difference) = (revalued + 1, difference + effect.total() - was.total());
+            }
+            if was != Some(effect) {
+                self.add_to_sums(&row.movement, was.unwrap_or_default(), effect);
+            }
+            row.add_to(&mut self.movements);
+        }
+        let document = match self.cause {
+            Cause::Document(id) => Some(id),
+            Cause::Receipts => (before.last_ms - first_ms > LATE_MS).then_some(0),
+            Cause::Rebuild => None,
+        };
+        if let Some(document) = document.filter(|_| revalued > 0) {
+            let (today, Value { average, fifo }) = (self.change.now.date_naive(), difference);
+            self.revaluations.extend(values![
+                self.store,
+                today,
+                item,
+                document,
+                revalued,
+                average.minor(),
+                fifo.minor()
+            ]);
+        }
+        self.keep(item, &before, &balance);
+        Ok(())
+    }
+
+    fn add_to_sums(&mut self, movement: &Movement, was: Effect, effect: Effect) {
+        let sums = self.day(movement.day, movement.kind.into(), &movement.item, &movement.about);
+        sums.quantity = sums.quantity + effect.quantity - was.quantity;
+        sums.value = sums.value + effect.value - was.value;
+        if effect.shortfall != was.shortfall {
+            let sums = self.day(movement.day, SHORTFALL, &movement.item, "");
+            sums.value = sums.value + effect.shortfall - was.shortfall;
+        }
+        if matches!(movement.kind, Kind::Dispatch | Kind::Ingredient) {
+            self.sources.insert(movement.key.number);
+        }
+    }
+
+    fn keep(&mut self, item: &str, before: &Balance, balance: &Balance) {
+        let (quantity, had, value) = (balance.quantity(), before.quantity(), balance.value());
+        let (total, in_stock, negative) = &mut self.totals;
+        *total = *total + value - before.value();
+        *in_stock += i64::from(quantity.is_positive()) - i64::from(had.is_positive());
+        *negative += i64::from(quantity < Quantity::ZERO) - i64::from(had < Quantity::ZERO);
+        self.balances.extend(values![
+            self.store,
+            item,
+            quantity.thousandths(),
+            value.average.minor(),
+            value.fifo.minor()
+        ]);
+        self.balances.extend(values![balance.idle_since_ms, balance.lots.keys().next().copied(), to_body(balance)]);
+    }
+}
+
+const BALANCE: Shape = Shape {
+    key: &["store", "item"],
+    replace: &["quantity", "average", "fifo", "idle_since_ms", "expires", "balance"],
+    ..Shape::new("stock_balance", &[])
+};
+const DAY: Shape = Shape::sums(
+    "stock_day",
+    &["store", "day", "kind", "item", "about"],
+    &["quantity", "average", "fifo", "sold", "revenue"],
+);
+const REVALUATION: Shape =
+    Shape::sums("stock_revaluation", &["store", "day", "item", "document"], &["movements", "average", "fifo"]);
+pub(crate) const STORE: Shape = Shape::sums("stock_store", &["store"], &["average", "fifo", "in_stock", "negative"]);

@@ -1,0 +1,138 @@
+//! Stock and its cost: the ledger, its documents, proposals and reports. The rules are in `domain::stock`.
+//!
+//! The head office keeps the one ledger. A store server passes visits to its stock pages on over the link.
+//!
+//! Invariants:
+//! - SK-1 The facts of a movement never change. Its effect is what a fold in the order of time gives, whatever the order
+//!   of arrival.
+//! - SK-2 Movements, balances, the sums of days and what caused them (a cursor, a document) change in one transaction,
+//!   under one lock. So a receipt, a document or a scan counts once.
+//! - SK-3 The sums of a closed day never change; what comes late goes to the first open day.
+//!
+//! Must never: delay or refuse a sale, or take part in the transaction that applies receipts.
+
+mod catalogue;
+mod closing;
+pub mod commands;
+pub mod documents;
+mod invoice;
+mod ledger;
+mod needs;
+mod pages;
+mod reports;
+mod rows;
+pub mod sales;
+pub mod scans;
+pub mod setup;
+
+use std::sync::{Arc, LazyLock};
+use std::time::Duration;
+
+use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
+use domain::prices::PriceDocument;
+use domain::validation::Mistake;
+use futures_util::future::BoxFuture;
+use link::requests::Question;
+use messages::v1::exchange::StockDocument;
+use migrations::database::Database;
+use program::feature::{Grown, Host};
+use runtime::chore::Chore;
+use runtime::clock::Clock;
+use runtime::reference::ActorRef;
+use runtime::spec::Strategy;
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
+use web::texts::{Language, Texts, Words};
+
+use crate::pages::{Desk, Office};
+
+static TEXTS: LazyLock<Texts> = web::locales!("stock.ftl");
+const FOLLOW_EVERY: Duration = Duration::from_secs(2);
+
+/// Takes who asks and the prices. Gives the id of the draft, or a sentence.
+pub type DraftPrices = Arc<dyn Fn(String, PriceDocument) -> BoxFuture<'static, Result<u32, String>> + Send + Sync>;
+
+/// What other features do for this one.
+#[derive(Clone)]
+pub struct Ports {
+    pub draft_prices: DraftPrices,
+    /// Takes the documents, their currency and the time.
+    pub commerceml: fn(&[StockDocument], &str, NaiveDateTime) -> String,
+}
+
+/// At the head office. In a process that `follows`, `stock/sales` posts receipts; while it is down, stock only lags.
+pub fn grow(host: &mut Host, ports: Ports, follows: bool) -> Grown {
+    let office = Office { stock: Stock::new(host.database.clone(), host.clock.clone()), ports };
+    host.answer = Arc::new(pages::relay::Answers { office: office.clone(), next: host.answer.clone() });
+    if follows {
+        let stock = office.stock.clone();
+        host.tree.group("stock", Strategy::OneForOne);
+        host.tree.child(Chore::spec("stock/sales", FOLLOW_EVERY, FOLLOW_EVERY, async move || stock.follow().await));
+    }
+    Ok(Some(pages::pages(Desk::Here(office))))
+}
+
+/// At a store server.
+pub fn grow_at_store(above: ActorRef<Question>) -> Grown {
+    Ok(Some(pages::pages(Desk::Above(above))))
+}
+
+#[derive(Debug)]
+pub enum Error {
+    Invalid(Mistake),
+    /// There is no such document, or it is another store's.
+    Unknown,
+    Database(DbErr),
+}
+
+impl From<Mistake> for Error {
+    fn from(mistake: Mistake) -> Error {
+        Error::Invalid(mistake)
+    }
+}
+
+impl From<DbErr> for Error {
+    fn from(error: DbErr) -> Error {
+        Error::Database(error)
+    }
+}
+
+impl std::fmt::Display for Error {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Error::Invalid(mistake) => f.write_str(&pages::said(&Words::new(&TEXTS, Language::En), mistake)),
+            Error::Unknown => f.write_str("there is no such document"),
+            Error::Database(error) => error.fmt(f),
+        }
+    }
+}
+
+impl std::error::Error for Error {}
+
+/// The ledger. It has no actor: every change is a transaction that first takes its lock, so any process may make it.
+#[derive(Clone)]
+pub struct Stock {
+    database: Database,
+    clock: Clock,
+}
+
+/// One change of the ledger.
+struct Change {
+    to: DatabaseTransaction,
+    now: DateTime<FixedOffset>,
+    /// The last day of the closed periods.
+    closed: Option<NaiveDate>,
+}
+
+impl Stock {
+    pub fn new(database: Database, clock: Clock) -> Stock {
+        Stock { database, clock }
+    }
+
+    async fn begin(&self) -> Result<Change, DbErr> {
+        let to = self.database.begin().await?;
+        let lock =
+            "INSERT INTO stock_setting (key, body) VALUES ('lock', '') ON CONFLICT (key) DO UPDATE SET body = ''";
+        to.execute_unprepared(lock).await?;
+        Ok(Change { closed: closing::closed(&to).await?, to, now: self.clock.now() })
+    }
+}

@@ -1,0 +1,112 @@
+//! What a store should order, and what needs its attention.
+
+use std::collections::BTreeMap;
+
+use chrono::{DateTime, Days, FixedOffset, NaiveDate};
+use domain::quantity::Quantity;
+use domain::stock::document::Kind;
+use domain::stock::supply::{DEMAND_DAYS, Need};
+use sea_orm::{ConnectionTrait, DbErr};
+
+use crate::rows::{self, sum, values};
+use crate::setup::{self, Terms};
+use crate::{documents, ledger};
+
+const DAY_MS: i64 = 86_400_000;
+/// For an item without a supplier.
+const DEFAULT_DAYS: (u32, u32) = (2, 7);
+/// Open documents of a store that are looked at, newest first.
+const OPEN_MAX: i64 = 2_000;
+
+#[derive(Default)]
+pub(crate) struct ItemNeed {
+    pub(crate) need: Need,
+    pub(crate) terms: Terms,
+    /// The earliest day on which an open order is due.
+    pub(crate) due: Option<NaiveDate>,
+    pub(crate) is_on_the_way: bool,
+}
+
+impl ItemNeed {
+    /// Until the open order is due, or else until one that is placed today would be.
+    pub(crate) fn days_to_delivery(&self, today: NaiveDate) -> i64 {
+        self.due.map_or(self.need.lead_days, |due| (due - today).num_days().max(0))
+    }
+}
+
+/// Every item that the store has had, has ordered, or has terms of its own for.
+pub(crate) async fn of_store(
+    db: &impl ConnectionTrait,
+    store: &str,
+    now: DateTime<FixedOffset>,
+) -> Result<BTreeMap<String, ItemNeed>, DbErr> {
+    let (mut all, today) = (BTreeMap::<String, ItemNeed>::new(), now.date_naive());
+    let text = "SELECT item, quantity FROM stock_balance WHERE store = ? UNION ALL SELECT item, 0 FROM stock_terms WHERE store = ?";
+    for (item, quantity) in rows::all::<(String, i64)>(db, text, values![store, store]).await? {
+        let need = &mut all.entry(item).or_default().need;
+        need.stock = need.stock + Quantity::from_thousandths(quantity);
+    }
+    let since_ms =
+        rows::one::<Option<i64>>(db, "SELECT since_ms FROM stock_store WHERE store = ?", values![store]).await?;
+    let kept_ms = since_ms.flatten().map_or(0, |since_ms| now.timestamp_millis() - since_ms);
+    let days = ((kept_ms + DAY_MS - 1) / DAY_MS).clamp(1, DEMAND_DAYS);
+    let text = format!(
+        "SELECT item, {} FROM stock_day WHERE store = ? AND day > ? AND kind IN ('sale', 'return', 'ingredient', 'dispatch') GROUP BY item",
+        sum("-quantity")
+    );
+    for (item, used) in
+        rows::all::<(String, i64)>(db, &text, values![store, today - Days::new(DEMAND_DAYS.unsigned_abs())]).await?
+    {
+        all.get_mut(&item).into_iter().for_each(|it| it.need.used = Quantity::from_thousandths(used));
+    }
+    let open =
+        "is_open AND ((store = ? AND kind = 'order') OR (party = ? AND kind = 'transfer')) ORDER BY id DESC LIMIT ?";
+    for document in documents::find(db, open, values![store, store, OPEN_MAX]).await? {
+        for line in document.outstanding(&documents::answers(db, document.id).await?) {
+            let it = all.entry(line.item).or_default();
+            it.need.coming = it.need.coming + line.quantity;
+            it.due = it.due.into_iter().chain(document.due).min();
+            it.is_on_the_way |= document.kind == Kind::Transfer;
+        }
+    }
+    let (mut terms, suppliers) = (setup::terms(db, store, None).await?, setup::suppliers(db).await?);
+    for (item, ItemNeed { need, terms: own, .. }) in &mut all {
+        *own = terms.remove(item).unwrap_or_default();
+        let supplier = own.supplier.as_ref().and_then(|id| suppliers.get(id));
+        let (lead, interval) = supplier.map_or(DEFAULT_DAYS, |it| (it.lead_days, it.interval_days));
+        (need.days, need.lead_days, need.interval_days) = (days, lead.into(), interval.into());
+        (need.least, need.pack) = (own.least.unwrap_or_default(), own.pack.unwrap_or_default());
+    }
+    Ok(all)
+}
+
+/// For each of these negative items, the key of the text that names the probable cause.
+pub(crate) async fn causes(
+    db: &impl ConnectionTrait,
+    store: &str,
+    items: &[(&String, &ItemNeed)],
+) -> Result<Vec<&'static str>, DbErr> {
+    let codes = || items.iter().map(|(item, _)| item.as_str());
+    let drafts =
+        "store = ? AND state = 'draft' AND kind IN ('delivery', 'arrival', 'production') ORDER BY id DESC LIMIT ?";
+    let drafts = documents::find(db, drafts, values![store, OPEN_MAX]).await?;
+    let drafted: std::collections::BTreeSet<&String> =
+        drafts.iter().flat_map(|it| &it.lines).map(|line| &line.item).collect();
+    let recipes = setup::recipes_of(db, codes().collect()).await?;
+    let text = "SELECT DISTINCT item FROM stock_movement WHERE store = ? AND till = 0 AND quantity > 0 AND item IN";
+    let stocked: Vec<String> = rows::among(db, text, values![store], codes().collect()).await?;
+    let stocked = std::collections::BTreeSet::from_iter(stocked);
+    let balances = ledger::balances(db, store, codes().collect()).await?;
+    let cause = |(item, it): &(&String, &ItemNeed)| match () {
+        () if drafted.contains(item) => "cause_draft",
+        () if it.is_on_the_way => "cause_transfer",
+        () if it.need.coming.is_positive() => "cause_order",
+        () if recipes.of(item, i64::MAX).is_some_and(|recipe| !recipe.parts.is_empty()) => "cause_production",
+        () if balances.get(*item).is_some_and(|it| it.places.values().any(|there| there.is_positive())) => {
+            "cause_place"
+        }
+        () if !stocked.contains(*item) => "cause_never",
+        () => "cause_mixed",
+    };
+    Ok(items.iter().map(cause).collect())
+}

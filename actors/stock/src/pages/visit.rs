@@ -1,0 +1,291 @@
+//! A request for a stock page, and what all views need to answer it.
+
+use std::collections::BTreeSet;
+
+use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
+use domain::mistake;
+use domain::quantity::Quantity;
+use domain::validation::Mistake;
+use sea_orm::DatabaseConnection;
+use serde::{Deserialize, Serialize};
+use sheets::cell::DateOrder;
+use sheets::{Decimals, cell};
+use strum::VariantArray;
+use web::address::escaped;
+use web::doors::Visitor;
+use web::forms::{ACTION, Choice, Field, Filled, Kind, choice, text};
+use web::report::{Table, export};
+use web::rights::{Right, Role, Stores};
+use web::sheet::{Section, Sheet, Told};
+use web::texts::{Language, Words};
+
+use super::{Answer, DOCUMENTS, MARGINS, ORDERS, Office, PERIODS, REPORTS, STOCK, SUPPLIERS, WARNINGS, label};
+use crate::reports::Method;
+use crate::{Error, Stock, rows, setup};
+
+/// What travels from a store server to the head office.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Asked {
+    pub(super) who: String,
+    pub(super) role: Role,
+    pub(super) language: Language,
+    /// By the clock of the server that was visited, in whose zone times are typed and shown.
+    pub(super) now: DateTime<FixedOffset>,
+    pub(super) path: String,
+    pub(super) is_post: bool,
+    pub(super) query: Filled,
+    pub(super) form: Filled,
+}
+
+pub(super) struct Visit {
+    pub(super) office: Office,
+    pub(super) asked: Asked,
+    pub(super) visitor: Visitor,
+    pub(super) words: Words,
+    /// Of a request that is not a form.
+    pub(super) body: Vec<u8>,
+    pub(super) told: Told,
+}
+
+pub(super) enum Reply {
+    Page {
+        title: String,
+        status: u16,
+        html: String,
+    },
+    Go(String),
+    File {
+        content_type: &'static str,
+        name: Option<String>,
+        body: Vec<u8>,
+    },
+    /// It concerns another store, or the whole chain.
+    NotYours,
+}
+
+impl Reply {
+    pub(super) fn json(value: &impl Serialize) -> Reply {
+        Reply::File { content_type: "application/json", name: None, body: rows::to_json(value).into_bytes() }
+    }
+}
+
+/// A path with those of the parameters that are not empty.
+pub(super) fn address(path: &str, query: &[(&str, &str)]) -> String {
+    let pairs =
+        query.iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| format!("{name}={}", escaped(value)));
+    let query = pairs.collect::<Vec<_>>().join("&");
+    if query.is_empty() { path.to_owned() } else { format!("{path}?{query}") }
+}
+
+impl Visit {
+    pub(super) fn new(office: Office, asked: Asked, stores: Stores, body: Vec<u8>) -> Visit {
+        let words = Words::new(&crate::TEXTS, asked.language);
+        let visitor = Visitor { name: asked.who.clone(), role: asked.role, stores, language: asked.language };
+        let told = Told::done(words.find(&format!("done-{}", text(&asked.query, "done"))));
+        Visit { office, asked, visitor, words, body, told }
+    }
+
+    pub(super) fn stock(&self) -> &Stock {
+        &self.office.stock
+    }
+
+    pub(super) fn db(&self) -> &DatabaseConnection {
+        &self.office.stock.database.reader
+    }
+
+    pub(super) fn say(&self, key: &str) -> String {
+        self.words.say(key)
+    }
+
+    pub(super) fn today(&self) -> NaiveDate {
+        self.asked.now.date_naive()
+    }
+
+    pub(super) fn time(&self, at_ms: i64) -> String {
+        self.words.time(at_ms, *self.asked.now.offset())
+    }
+
+    /// A parameter of the address.
+    pub(super) fn given(&self, name: &str) -> &str {
+        text(&self.asked.query, name)
+    }
+
+    /// A field of the form.
+    pub(super) fn sent(&self, name: &str) -> &str {
+        text(&self.asked.form, name)
+    }
+
+    pub(super) fn action(&self) -> &str {
+        self.sent(ACTION)
+    }
+
+    /// The rows of a table of inputs that are not empty, each with its number on the page.
+    pub(super) fn sent_rows<const N: usize>(&self, table: &str, columns: [&str; N]) -> Vec<(usize, [&str; N])> {
+        let columns = columns.map(|column| {
+            let name = format!("{table}.{column}");
+            self.asked.form.iter().filter(|(of, _)| *of == name).map(|(_, text)| text.trim()).collect::<Vec<_>>()
+        });
+        let row = |nth: usize| columns.each_ref().map(|column| column.get(nth).copied().unwrap_or_default());
+        let rows = (0..columns.iter().map(Vec::len).max().unwrap_or(0)).map(row);
+        (1..).zip(rows.filter(|row| row.iter().any(|text| !text.is_empty()))).collect()
+    }
+
+    /// This address, with one parameter changed.
+    pub(super) fn here_with(&self, name: &str, value: &str) -> String {
+        let kept = self.asked.query.iter().filter(|(of, _)| ![name, "done", "format"].contains(&of.as_str()));
+        let kept = kept.filter(|(of, _)| of.bytes().all(|letter| letter.is_ascii_lowercase() || letter == b'_'));
+        let pairs: Vec<_> = kept.map(|(of, value)| (of.as_str(), value.as_str())).chain([(name, value)]).collect();
+        address(&self.asked.path, &pairs)
+    }
+
+    pub(super) fn here(&self) -> String {
+        self.here_with("done", "")
+    }
+
+    /// The stores that the visitor may see.
+    pub(super) async fn stores(&self) -> Result<BTreeSet<String>, Error> {
+        Ok(match self.visitor.stores.only() {
+            Some(own) => own.into_iter().map(str::to_owned).collect(),
+            None => setup::stores(self.db()).await?,
+        })
+    }
+
+    /// The store of the address, or the only one. Empty if there are several.
+    pub(super) fn store<'a>(&'a self, stores: &'a BTreeSet<String>) -> Result<&'a str, Error> {
+        match self.given("store") {
+            "" => Ok(stores.first().filter(|_| stores.len() == 1).map_or("", String::as_str)),
+            store => stores.get(store).map(String::as_str).ok_or(Error::Unknown),
+        }
+    }
+
+    /// For queries: `store`, or else the visitor's stores. `None` is the whole chain.
+    pub(super) fn scope(&self, store: &str) -> Option<Vec<String>> {
+        let own = || self.visitor.stores.only().map(|own| own.into_iter().map(str::to_owned).collect());
+        if store.is_empty() { own() } else { Some(vec![store.to_owned()]) }
+    }
+
+    pub(super) fn method(&self) -> Method {
+        self.given("method").parse().unwrap_or_default()
+    }
+
+    pub(super) fn field(&self, name: &str, kind: Kind) -> Field {
+        let field = Field::new(name, label(&self.words, name), kind).optional();
+        match self.words.find(&format!("help-{}", name.replace('_', "-"))) {
+            Some(help) => field.help(help),
+            None => field,
+        }
+    }
+
+    /// A field of a filter, with the address's value.
+    pub(super) fn filter(&self, name: &str, kind: Kind) -> Field {
+        Field::new(name, label(&self.words, name), kind).optional().with(self.given(name))
+    }
+
+    pub(super) fn word_choices<'a>(&self, words: impl IntoIterator<Item = &'a str>) -> Vec<Choice> {
+        words.into_iter().map(|word| choice(word, self.words.word(word))).collect()
+    }
+
+    pub(super) fn method_field(&self) -> Field {
+        let methods =
+            Method::VARIANTS.iter().map(|method| choice(method.to_string(), self.words.word(&method.to_string())));
+        self.filter("method", Kind::Choice(methods.collect()))
+    }
+
+    /// None if there is nothing to choose. With `all` the first choice is all stores.
+    pub(super) fn store_field(&self, stores: &BTreeSet<String>, store: &str, all: bool) -> Option<Field> {
+        let choices =
+            all.then(|| choice("", self.say("all-stores"))).into_iter().chain(stores.iter().map(|it| choice(it, it)));
+        (stores.len() > 1).then(|| self.filter("store", Kind::Choice(choices.collect())).with(store))
+    }
+
+    pub(super) fn decimals(&self) -> Decimals {
+        if self.asked.language == Language::En { Decimals::Point } else { Decimals::Unknown }
+    }
+
+    pub(super) fn quantity(&self, field: &str, text: &str) -> Result<Option<Quantity>, Mistake> {
+        typed(field, text, |text| cell::weight(text, self.decimals()))
+    }
+
+    pub(super) fn day(&self, field: &str, text: &str) -> Result<Option<NaiveDate>, Mistake> {
+        let day = typed(field, text, |text| cell::date(text, DateOrder::Unknown))?;
+        domain::require!(
+            day.is_none_or(|day| (2000..=2999).contains(&chrono::Datelike::year(&day))),
+            field,
+            "bad-year"
+        );
+        Ok(day)
+    }
+
+    pub(super) fn moment(&self, field: &str, text: &str) -> Result<Option<DateTime<FixedOffset>>, Mistake> {
+        typed(field, text, |text| {
+            let local = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
+                .iter()
+                .find_map(|form| NaiveDateTime::parse_from_str(text, form).ok());
+            let at = local.and_then(|local| local.and_local_timezone(*self.asked.now.offset()).single());
+            at.ok_or_else(|| mistake!("", "form-not-day", given = sheets::excerpt(text)))
+        })
+    }
+
+    /// A section with a table and its downloads.
+    pub(super) fn table(&self, title: String, table: &Table, link: impl Fn(usize) -> Option<String>) -> Section {
+        Section::new(title).table(&self.words, table, &self.say("nothing-here"), link).totals(&self.words, table)
+    }
+
+    /// The table as a file, if the address asks for one.
+    pub(super) fn wants_file(&self) -> bool {
+        !self.given("format").is_empty()
+    }
+
+    pub(super) async fn file(&self, name: &'static str, table: Table) -> Answer {
+        let format = self.given("format").to_owned();
+        domain::validation::check_count("lines", table.rows.len(), FILE_ROWS_MAX)?;
+        if !web::report::FILES.iter().any(|(_, known)| *known == format) {
+            return Err(mistake!("", "form-not-choice", given = sheets::excerpt(&format)).into());
+        }
+        let made = tokio::task::spawn_blocking(move || export::file(name, &format, &table)).await;
+        let (content_type, name, body) = made.map_err(rows::unreadable)?.map_err(rows::unreadable)?;
+        Ok(Reply::File { content_type, name, body })
+    }
+
+    pub(super) fn draw(&self, title: String, tab: &'static str, sections: Vec<Section>) -> Answer {
+        self.draw_with(title, tab, Vec::new(), sections)
+    }
+
+    pub(super) fn draw_with(
+        &self,
+        title: String,
+        tab: &'static str,
+        figures: Vec<(&str, String)>,
+        sections: Vec<Section>,
+    ) -> Answer {
+        let tabs = [
+            (STOCK, "tab-stock"),
+            (DOCUMENTS, "tab-documents"),
+            (ORDERS, "tab-orders"),
+            (WARNINGS, "tab-warnings"),
+            (REPORTS, "tab-reports"),
+            (SUPPLIERS, "tab-suppliers"),
+            (MARGINS, "tab-margins"),
+            (PERIODS, "tab-periods"),
+        ];
+        let tabs = tabs.into_iter().filter(|(path, _)| *path != MARGINS || self.visitor.may(Right::ChangeCatalogue));
+        let tabs = tabs.map(|(path, key)| (path, self.say(key))).collect();
+        let figures =
+            figures.into_iter().map(|(name, value)| (label(&self.words, name), value, String::new())).collect();
+        let sheet = Sheet { told: self.told.clone(), tabs, tab, figures, sections };
+        let html = sheet.html(self.asked.language, &self.say("menu-stock")).map_err(rows::unreadable)?.0;
+        Ok(Reply::Page { title, status: self.told.refusal.as_ref().map_or(200, |it| it.status().as_u16()), html })
+    }
+}
+
+/// What a worksheet holds.
+pub(super) const FILE_ROWS_MAX: usize = 1_000_000;
+
+/// `None` if nothing was typed.
+pub(super) fn typed<T>(
+    field: &str,
+    text: &str,
+    read: impl FnOnce(&str) -> Result<T, Mistake>,
+) -> Result<Option<T>, Mistake> {
+    (!text.is_empty()).then(|| read(text).map_err(|mistake| mistake.within(field, "."))).transpose()
+}

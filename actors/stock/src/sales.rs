@@ -1,0 +1,212 @@
+//! Posts receipts, after the head office has applied them: a cursor for each till, as the exchange has.
+
+use std::collections::BTreeSet;
+
+use domain::numbers::Numbers;
+use domain::receipt::ReceiptKind;
+use domain::stock::recipe::Recipes;
+use domain::stock::{Key, Kind, Movement, PER_LINE};
+use messages::codec::from_body;
+use messages::v1::receipt::Receipt;
+use migrations::bulk::{self, Shape};
+use sea_orm::{ConnectionTrait, DbErr};
+use tokio::time::{Duration, Instant, sleep};
+
+use crate::ledger::{Booking, Cause};
+use crate::rows::{self, from_json, sum, to_json, unreadable, values};
+use crate::{Change, Stock, documents, setup};
+
+/// Of one transaction. Incoming receipts wait for it if the database is a file.
+const STEP_RECEIPTS: usize = 500;
+const STEP_STORES: usize = 50;
+/// Of each till in a step, however many tills the store has.
+const TILL_RECEIPTS_MIN: usize = 25;
+/// More receipts a second than this are a backlog coming in. Posting then rests [`REST`] times as long as it works.
+const BACKLOG_PER_SECOND: u128 = 1_000;
+const REST: u32 = 40;
+/// The inflow is measured over at least this long: several batches of the link.
+const WATCH: Duration = Duration::from_millis(300);
+const REST_MAX: Duration = Duration::from_secs(60);
+/// Of one run; the next run goes on.
+const STEPS_MAX: usize = 1_000_000;
+/// A cursor's version before its till was looked at, or while it has more to post.
+pub(crate) const FRESH: i64 = -2;
+const BEHIND: i64 = -1;
+
+/// Tills of stores that keep stock, from which something has come since their cursor was written.
+const CHANGED: &str = "SELECT t.store, t.till, t.since_ms, t.last_sequence, t.version, c.version, c.seen, c.posted FROM \
+    (SELECT s.store, s.till, k.since_ms, s.last_sequence, \
+     COALESCE(h.sequence, s.last_sequence) - COALESCE(p.parked, 0) AS version \
+     FROM stock_store k JOIN till_state s ON s.store = k.store \
+     LEFT JOIN origin_head h ON h.store = s.store AND h.till = s.till \
+     LEFT JOIN (SELECT store, till, COUNT(*) AS parked FROM parked GROUP BY store, till) p \
+     ON p.store = s.store AND p.till = s.till WHERE k.since_ms IS NOT NULL) t \
+    LEFT JOIN stock_cursor c ON c.store = t.store AND c.till = t.till \
+    WHERE (c.version IS NULL OR c.version <> t.version)";
+const CURSOR: Shape =
+    Shape { key: &["store", "till"], replace: &["version", "seen", "posted"], ..Shape::new("stock_cursor", &[]) };
+
+type Changed = (String, i64, i64, i64, i64, Option<i64>, Option<String>, Option<String>);
+
+struct Till {
+    number: i64,
+    version: i64,
+    /// Posted, or from before the store kept stock.
+    seen: Numbers,
+    posted: Numbers,
+    /// Number, moment, kind and body.
+    receipts: Vec<(i64, i64, String, Vec<u8>)>,
+    has_more: bool,
+}
+
+impl Stock {
+    /// Posts all receipts that have arrived.
+    pub async fn catch_up(&self) -> Result<(), DbErr> {
+        self.post_receipts(Cause::Receipts, false).await
+    }
+
+    /// The same in the background: it gives way while a backlog of receipts comes in.
+    pub async fn follow(&self) -> Result<(), DbErr> {
+        self.post_receipts(Cause::Receipts, true).await
+    }
+
+    pub(crate) async fn post_receipts(&self, cause: Cause, gives_way: bool) -> Result<(), DbErr> {
+        let (mut stores, mut inflow) = (Vec::new(), None);
+        for _ in 0..STEPS_MAX {
+            if stores.is_empty() {
+                let text = format!("SELECT DISTINCT store FROM ({CHANGED}) changed");
+                stores = rows::all::<String>(&self.database.reader, &text, values![]).await?;
+                if stores.is_empty() {
+                    break;
+                }
+                self.index_catalogue().await?;
+            }
+            if gives_way {
+                inflow = Some(self.give_way(inflow).await?);
+            }
+            let (change, mut receipts) = (self.begin().await?, 0);
+            for _ in 0..STEP_STORES {
+                let Some(store) = stores.pop_if(|_| receipts < STEP_RECEIPTS) else { break };
+                receipts += post_store(&change, &store, cause).await?;
+            }
+            change.to.commit().await?;
+        }
+        Ok(())
+    }
+
+    /// Rests while receipts pour in. Takes and returns when they were last counted, and their count.
+    async fn give_way(&self, last: Option<(Instant, i64)>) -> Result<(Instant, i64), DbErr> {
+        let text = format!("SELECT {} FROM till_state", sum("last_sequence"));
+        let count = async || {
+            let arrived = rows::one::<i64>(&self.database.reader, &text, values![]).await?;
+            Ok::<_, DbErr>((Instant::now(), arrived.unwrap_or_default()))
+        };
+        let Some(mut last) = last else { return count().await };
+        let rest_until = Instant::now() + (last.0.elapsed() * REST).min(REST_MAX);
+        while last.0.elapsed() >= WATCH {
+            let before = std::mem::replace(&mut last, count().await?);
+            let came = u128::from((last.1 - before.1).unsigned_abs());
+            if came * 1_000 <= BACKLOG_PER_SECOND * (last.0 - before.0).as_millis() || last.0 >= rest_until {
+                break;
+            }
+            sleep(WATCH).await;
+        }
+        Ok(last)
+    }
+}
+
+/// Returns how many receipts were read.
+async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<usize, DbErr> {
+    let changed: Vec<Changed> = rows::all(&change.to, &format!("{CHANGED} AND t.store = ?"), values![store]).await?;
+    let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok(0) };
+    let (limit, mut tills) = ((STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN), Vec::new());
+    for till in changed {
+        tills.push(read_till(&change.to, till, limit).await?);
+    }
+    // All tills advance together. One that ran ahead would make every receipt of the others a late one.
+    let ends = tills.iter().filter(|till| till.has_more).filter_map(|till| till.receipts.iter().map(|it| it.1).max());
+    let until_ms = ends.min().unwrap_or(i64::MAX);
+    let (mut receipts, mut cursors, mut count) = (Vec::new(), Vec::new(), 0);
+    for mut till in tills {
+        for (sequence, at_ms, kind, body) in till.receipts {
+            till.has_more |= at_ms > until_ms;
+            if at_ms > until_ms {
+                continue;
+            }
+            count += 1;
+            till.seen.insert(sequence);
+            if at_ms >= since_ms {
+                till.posted.insert(sequence);
+                let is_closed = matches!(kind.as_str(), "sale" | "return");
+                receipts.extend(is_closed.then(|| from_body::<Receipt>(&body)).transpose().map_err(unreadable)?);
+            }
+        }
+        let version = if till.has_more { BEHIND } else { till.version };
+        cursors.extend(values![store, till.number, version, to_json(&till.seen), to_json(&till.posted)]);
+    }
+    let codes: BTreeSet<&str> = receipts.iter().flat_map(|it| &it.lines).map(|line| line.code.0.as_str()).collect();
+    let recipes = setup::recipes_of(&change.to, codes).await?;
+    let (mut booking, mut movements) = (Booking::new(change, store, cause), Vec::new());
+    for receipt in &receipts {
+        add_receipt(receipt, &recipes, &mut booking, &mut movements);
+    }
+    let sources = booking.write(movements).await?;
+    documents::posting::follow_sources(change, sources, cause).await?;
+    bulk::write(&change.to, &CURSOR, cursors).await?;
+    Ok(count)
+}
+
+async fn read_till(db: &impl ConnectionTrait, changed: Changed, limit: usize) -> Result<Till, DbErr> {
+    let (store, number, since_ms, last, version, known, seen, posted) = changed;
+    let numbers = |text: Option<String>| text.map_or_else(|| Ok(Numbers::default()), |text| from_json(&text));
+    let mut till =
+        Till { number, version, seen: numbers(seen)?, posted: numbers(posted)?, receipts: Vec::new(), has_more: false };
+    if known.is_none_or(|known| known == FRESH) {
+        // Receipts have no index by time, so the shifts say where to begin.
+        let text = "SELECT MAX(sequence + 0) FROM receipt WHERE store = ? AND till = ? AND shift = \
+            (SELECT MAX(shift) FROM shift WHERE store = ? AND till = ? AND shift < (SELECT COALESCE(MIN(shift), ?) \
+            FROM shift WHERE store = ? AND till = ? AND (closed_ms IS NULL OR closed_ms >= ?)))";
+        let values = values![&store, number, &store, number, i64::MAX, &store, number, since_ms];
+        let before = rows::one::<Option<i64>>(db, text, values).await?.flatten();
+        before.into_iter().for_each(|before| till.seen.insert_all(1, before));
+    }
+    for (first, last) in till.seen.gaps(last) {
+        let text = "SELECT sequence, at_ms, kind, body FROM receipt WHERE store = ? AND till = ? \
+                    AND sequence BETWEEN ? AND ? ORDER BY sequence LIMIT ?";
+        let room = i64::try_from(limit - till.receipts.len()).unwrap_or_default();
+        till.receipts.extend(rows::all(db, text, values![&store, number, first, last, room]).await?);
+        till.has_more = till.receipts.len() == limit;
+        if till.has_more {
+            break;
+        }
+    }
+    Ok(till)
+}
+
+fn add_receipt(receipt: &Receipt, recipes: &Recipes, booking: &mut Booking<'_>, movements: &mut Vec<Movement>) {
+    let (at_ms, day, is_sale) =
+        (receipt.at.timestamp_millis(), receipt.business_day, receipt.kind == ReceiptKind::Sale);
+    let kind = if is_sale { Kind::Sale } else { Kind::Return };
+    let (till, number) = (i64::from(receipt.till.0) + 1, i64::try_from(receipt.sequence).unwrap_or(i64::MAX));
+    for line in receipt.lines.iter().filter(|line| !line.voided && !line.load && line.ticket.is_none()) {
+        let (code, revenue) = (line.code.0.as_str(), line.amount - line.vat);
+        let (sold, revenue) = if is_sale { (line.quantity, revenue) } else { (-line.quantity, -revenue) };
+        booking.sold(day, kind, code, sold, revenue);
+        let (parts, about) = match recipes.is_made_to_order(code, at_ms) {
+            true => (recipes.parts(code, sold, at_ms), code),
+            false => (vec![(code.to_owned(), sold)], ""),
+        };
+        movements.extend(parts.into_iter().zip(0..).map(|((item, quantity), part)| Movement {
+            store: receipt.store.to_string(),
+            item,
+            key: Key { at_ms, till, number, line: i64::from(line.line) * PER_LINE + part },
+            kind,
+            day,
+            place: String::new(),
+            quantity: -quantity,
+            cost: None,
+            expires: line.facts.expires.filter(|_| about.is_empty()),
+            about: about.to_owned(),
+        }));
+    }
+}

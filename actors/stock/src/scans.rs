@@ -1,0 +1,204 @@
+//! Takes a phone's scans into documents, each exactly once, however often and however late it is sent.
+
+use std::collections::BTreeMap;
+
+use chrono::{DateTime, FixedOffset, TimeDelta};
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::rounding::worth;
+use domain::stock::document::{Document, Kind, LINES_MAX, Line, State};
+use domain::validation::{Mistake, check_count, check_text};
+use sea_orm::DbErr;
+use serde::Deserialize;
+use web::rights::Stores;
+
+use crate::catalogue::{Finder, Meant};
+use crate::rows::{self, values};
+use crate::{Change, Error, Stock, documents, setup};
+
+pub(crate) const BATCH_MAX: usize = 200;
+const ID_CHARS_MAX: usize = 64;
+/// More than any barcode holds that shops use.
+const CODE_CHARS_MAX: usize = 300;
+/// An older scan is from a phone whose clock was set in between.
+const AGE_MAX: TimeDelta = TimeDelta::days(60);
+/// Corrections of corrections that are followed.
+const CORRECTIONS_MAX: usize = 1_000;
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
+pub struct Scan {
+    /// Made by the phone; a second scan with it changes nothing.
+    pub id: String,
+    pub document: i64,
+    pub code: String,
+    /// Of what the code stands for: pieces, packs or labels.
+    pub quantity: Quantity,
+    /// How long ago it was scanned. A difference, since a phone's clock may be wrong.
+    pub age_ms: i64,
+    pub is_damaged: bool,
+    /// It takes back a scan of the same code and quantity.
+    pub is_undo: bool,
+}
+
+/// What became of a scan.
+#[derive(Debug)]
+pub struct Taken {
+    /// The item's code, or the scanned one if no item has it.
+    pub item: String,
+    /// Of the item on the document.
+    pub total: Quantity,
+    /// The document was posted already, so the scan is on a draft that corrects it.
+    pub is_late: bool,
+}
+
+/// The draft that takes scans for the document `id`: itself, or its correction.
+async fn draft_for(change: &Change, id: i64, stores: &Stores) -> Result<Document, Error> {
+    let mut document = documents::get(&change.to, id).await?;
+    if !stores.has(&document.store) {
+        return Err(Error::Unknown);
+    }
+    for _ in 0..CORRECTIONS_MAX {
+        let filter = "replaces = ? AND state <> 'deleted' ORDER BY id DESC LIMIT 1";
+        let Some(next) = documents::find(&change.to, filter, values![document.id]).await?.pop() else { break };
+        document = next;
+    }
+    Ok(match document.state {
+        State::Draft | State::Deleted => Document { state: State::Draft, ..document },
+        State::Posted | State::Reversed => Document { is_scanned: true, ..documents::correction(document) },
+    })
+}
+
+/// Leaves the document as it was if the scan is refused.
+fn add(document: &mut Document, scan: &Scan, meant: &Meant, at: DateTime<FixedOffset>) -> Result<(), Mistake> {
+    let amount = worth(Money::from_minor(meant.each.thousandths()), scan.quantity, Quantity::ONE).minor();
+    let amount = Quantity::from_thousandths(amount);
+    Line::new(&meant.item, amount).check()?;
+    let is_meant = |line: &Line| line.item == meant.item;
+    let dated = document.lines.iter().position(|line| is_meant(line) && line.expires == meant.expires);
+    let nth = dated
+        .or_else(|| document.lines.iter().position(|line| is_meant(line) && line.expires.zip(meant.expires).is_none()));
+    let resets = document.kind.receives() && !document.is_scanned;
+    let mut line = nth.map_or_else(|| Line::new(&meant.item, Quantity::ZERO), |nth| document.lines[nth].clone());
+    if resets && line.expected.is_some() {
+        (line.quantity, line.damaged) = (Quantity::ZERO, Quantity::ZERO);
+    }
+    let change = if scan.is_undo { -amount.min(line.quantity) } else { amount };
+    line.quantity = line.quantity + change;
+    if scan.is_damaged && document.kind.receives() {
+        line.damaged = line.damaged + change;
+    }
+    line.damaged = line.damaged.clamp(Quantity::ZERO, line.quantity);
+    line.scans = if scan.is_undo { line.scans.saturating_sub(1) } else { line.scans + 1 };
+    line.expires = line.expires.or(meant.expires);
+    if document.kind == Kind::Count && !scan.is_undo {
+        line.counted_ms = line.counted_ms.max(Some(at.timestamp_millis()));
+    }
+    line.check()?;
+    check_count("lines", document.lines.len() + usize::from(nth.is_none()), LINES_MAX)?;
+    if resets {
+        // What was ordered or invoiced was only assumed to be there.
+        let assumed = document.lines.iter_mut().filter(|line| line.expected.is_some());
+        assumed.for_each(|line| (line.quantity, line.damaged) = (Quantity::ZERO, Quantity::ZERO));
+    }
+    document.is_scanned = true;
+    document.at.get_or_insert(at);
+    // A count of zero would empty the item's stock, so a line whose scans were all undone goes.
+    let is_gone = scan.is_undo && line.scans == 0 && line.quantity.is_zero() && line.expected.is_none();
+    let nth = nth.map_or(document.lines.len()..document.lines.len(), |nth| nth..nth + 1);
+    document.lines.splice(nth, (!is_gone).then_some(line));
+    Ok(())
+}
+
+impl Stock {
+    /// One result for each scan. `now` is the time of the server that the phone talks to.
+    pub async fn take_scans(
+        &self,
+        who: &str,
+        stores: &Stores,
+        now: DateTime<FixedOffset>,
+        scans: &[Scan],
+    ) -> Result<Vec<Result<Taken, Error>>, DbErr> {
+        self.index_catalogue().await?;
+        let change = self.begin().await?;
+        let (finder, mut results) = (Finder::new(&change.to, now.date_naive()).await?, Vec::new());
+        for scans in scans.chunk_by(|one, next| one.document == next.document) {
+            let mut document = match draft_for(&change, scans[0].document, stores).await {
+                Ok(document) => document,
+                Err(Error::Database(error)) => return Err(error),
+                Err(_) => {
+                    results.extend(scans.iter().map(|_| Err(Error::Unknown)));
+                    continue;
+                }
+            };
+            let mut added = 0;
+            for scan in scans {
+                match take(&change, &finder, &mut document, who, now, scan).await {
+                    Err(Error::Database(error)) => return Err(error),
+                    Err(refused) => results.push(Err(refused)),
+                    Ok((item, is_new)) => {
+                        added += usize::from(is_new);
+                        let total =
+                            document.lines.iter().filter(|line| line.item == item).map(|line| line.quantity).sum();
+                        results.push(Ok(Taken { item, total, is_late: is_new && document.id != scan.document }));
+                    }
+                }
+            }
+            if added > 0 {
+                fill_prices(&change.to, &mut document).await?;
+                documents::store(&change, &mut document).await?;
+                note_once(&change, document.id, who).await?;
+            }
+        }
+        change.to.commit().await?;
+        Ok(results)
+    }
+}
+
+/// Returns the item, and whether the scan is new.
+async fn take(
+    change: &Change,
+    finder: &Finder<'_, impl sea_orm::ConnectionTrait>,
+    document: &mut Document,
+    who: &str,
+    now: DateTime<FixedOffset>,
+    scan: &Scan,
+) -> Result<(String, bool), Error> {
+    check_text("", &scan.id, ID_CHARS_MAX)?;
+    // GS1 codes have a control character as their separator.
+    let code: String = scan.code.chars().filter(|letter| !letter.is_control()).collect();
+    check_text("item", code.trim(), CODE_CHARS_MAX)?;
+    Line::new("-", scan.quantity).check()?;
+    let unknown = || Meant { item: code.trim().to_owned(), each: Quantity::ONE, expires: None };
+    let meant = finder.find(scan.code.trim()).await?.unwrap_or_else(unknown);
+    let is_new =
+        rows::one::<String>(&change.to, "SELECT id FROM stock_scan WHERE id = ?", values![&scan.id]).await?.is_none();
+    if is_new {
+        let at = now - TimeDelta::milliseconds(scan.age_ms.clamp(0, AGE_MAX.num_milliseconds()));
+        add(document, scan, &meant, at)?;
+        let quantity = if scan.is_undo { -scan.quantity } else { scan.quantity }.thousandths();
+        let row = values![&scan.id, scan.document, code, quantity, at.timestamp_millis(), who];
+        rows::run(&change.to, "INSERT INTO stock_scan VALUES (?, ?, ?, ?, ?, ?)", row).await?;
+    }
+    Ok((meant.item, is_new))
+}
+
+/// Lines without a price get that of the item's last delivery.
+pub(crate) async fn fill_prices(db: &impl sea_orm::ConnectionTrait, document: &mut Document) -> Result<(), DbErr> {
+    let unpriced = document.lines.iter().filter(|line| document.kind.has_supplier() && line.price.is_none());
+    let terms: BTreeMap<_, _> =
+        setup::terms(db, &document.store, Some(unpriced.map(|line| line.item.as_str()).collect())).await?;
+    for line in &mut document.lines {
+        line.price = line.price.or(terms.get(&line.item).and_then(|terms| terms.price));
+    }
+    Ok(())
+}
+
+/// The history names everybody who scanned, but not every scan.
+async fn note_once(change: &Change, id: i64, who: &str) -> Result<(), DbErr> {
+    let text = "SELECT who FROM stock_change WHERE document = ? AND who = ? AND action = 'scanned'";
+    match rows::one::<String>(&change.to, text, values![id, who]).await? {
+        Some(_) => Ok(()),
+        None => documents::note(change, id, who, "scanned", String::new()).await,
+    }
+}

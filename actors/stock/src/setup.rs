@@ -1,0 +1,279 @@
+//! What the ledger knows besides movements: stores, suppliers, terms of supply, recipes and margin rules.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use domain::ids::StoreId;
+use domain::limits::QUANTITY_MAX;
+use domain::money::Price;
+use domain::promotion::Percent;
+use domain::quantity::Quantity;
+use domain::require;
+use domain::stock::document::{Document, Kind, TEXT_CHARS_MAX};
+use domain::stock::recipe::{Recipe, Recipes};
+use domain::stock::supply::MarginRule;
+use domain::validation::{Mistake, check_count, check_range, check_text};
+use migrations::bulk::{self, Shape};
+use sea_orm::{ConnectionTrait, DbErr};
+
+use crate::rows::{self, from_json, to_json, values};
+use crate::{Change, Error, Stock, ledger};
+
+const SUPPLIERS_MAX: usize = 10_000;
+const NAME_CHARS_MAX: usize = 200;
+const DAYS_MAX: u32 = 365;
+const RULES_MAX: usize = 500;
+const MARGINS: &str = "margins";
+/// Recipes within recipes that are looked up; [`Recipes::put`] allows no more.
+const DEPTH_MAX: usize = 1_000;
+
+const SUPPLIER: Shape = Shape {
+    key: &["id"],
+    replace: &["name", "tax_number", "contact", "lead_days", "interval_days"],
+    ..Shape::new("stock_supplier", &[])
+};
+const TERMS: Shape =
+    Shape { key: &["store", "item"], replace: &["supplier", "pack", "least_stock"], ..Shape::new("stock_terms", &[]) };
+const LEARNED: Shape = Shape { replace: &["price"], new: &["supplier"], ..TERMS };
+const ARTICLE: Shape = Shape { key: &["supplier", "article"], replace: &["item"], ..Shape::new("stock_article", &[]) };
+const RECIPE: Shape = Shape { key: &["item", "from_ms"], replace: &["body"], ..Shape::new("stock_recipe", &[]) };
+
+#[derive(Clone, Debug, Default)]
+pub struct Supplier {
+    /// Empty for a new one.
+    pub id: String,
+    pub name: String,
+    pub tax_number: String,
+    pub contact: String,
+    /// From an order to its delivery.
+    pub lead_days: u32,
+    /// From one order to the next.
+    pub interval_days: u32,
+}
+
+impl Supplier {
+    fn check(&self, all: &BTreeMap<String, Supplier>) -> Result<(), Mistake> {
+        check_text("name", &self.name, NAME_CHARS_MAX)?;
+        for (field, text) in [("tax_number", &self.tax_number), ("contact", &self.contact)] {
+            Some(text)
+                .filter(|text| !text.is_empty())
+                .map_or(Ok(()), |text| check_text(field, text, TEXT_CHARS_MAX))?;
+        }
+        check_range("lead_days", self.lead_days, 0..=DAYS_MAX)?;
+        check_range("interval_days", self.interval_days, 1..=DAYS_MAX)?;
+        require!(self.id.is_empty() || all.contains_key(&self.id), "", "bad-supplier", given = self.id);
+        let is_taken =
+            all.values().any(|other| other.id != self.id && other.name.to_lowercase() == self.name.to_lowercase());
+        require!(!is_taken, "name", "bad-part-twice", given = self.name);
+        check_count("name", all.len() + usize::from(self.id.is_empty()), SUPPLIERS_MAX)
+    }
+}
+
+/// How an item is bought. What a store leaves open is taken from the chain's terms.
+#[derive(Clone, Debug, Default)]
+pub struct Terms {
+    pub supplier: Option<String>,
+    /// Of the last delivery.
+    pub price: Option<Price>,
+    pub pack: Option<Quantity>,
+    pub least: Option<Quantity>,
+}
+
+impl Terms {
+    fn or(self, other: Terms) -> Terms {
+        Terms {
+            supplier: self.supplier.or(other.supplier),
+            price: self.price.or(other.price),
+            pack: self.pack.or(other.pack),
+            least: self.least.or(other.least),
+        }
+    }
+}
+
+pub(crate) async fn suppliers(db: &impl ConnectionTrait) -> Result<BTreeMap<String, Supplier>, DbErr> {
+    let all: Vec<(String, String, String, String, i64, i64)> =
+        rows::all(db, "SELECT * FROM stock_supplier", values![]).await?;
+    let supplier = |(id, name, tax_number, contact, lead, interval): (String, _, _, _, i64, i64)| {
+        let [lead_days, interval_days] = [lead, interval].map(|days| u32::try_from(days).unwrap_or_default());
+        (id.clone(), Supplier { id, name, tax_number, contact, lead_days, interval_days })
+    };
+    Ok(all.into_iter().map(supplier).collect())
+}
+
+/// Stores that may link or have sold, and warehouses.
+pub(crate) async fn stores(db: &impl ConnectionTrait) -> Result<BTreeSet<String>, DbErr> {
+    let text = "SELECT store FROM stock_store UNION SELECT store FROM till_state \
+                UNION SELECT name FROM link_peer WHERE role = 'store' AND NOT revoked \
+                UNION SELECT name FROM node_key WHERE role = 'store' AND revoked_ms IS NULL";
+    Ok(rows::all::<String>(db, text, values![]).await?.into_iter().collect())
+}
+
+/// The terms in `store`, of `items` or else of all. An empty `store` is the chain.
+pub(crate) async fn terms(
+    db: &impl ConnectionTrait,
+    store: &str,
+    items: Option<Vec<&str>>,
+) -> Result<BTreeMap<String, Terms>, DbErr> {
+    let text = "SELECT store, item, supplier, price, pack, least_stock FROM stock_terms WHERE store IN ('', ?)";
+    type Row = (String, String, Option<String>, Option<i64>, Option<i64>, Option<i64>);
+    let found: Vec<Row> = match items {
+        Some(items) => rows::among(db, &format!("{text} AND item IN"), values![store], items).await?,
+        None => rows::all(db, text, values![store]).await?,
+    };
+    let mut all = BTreeMap::<String, Terms>::new();
+    for (of, item, supplier, price, pack, least) in found {
+        let [pack, least] = [pack, least].map(|it| it.map(Quantity::from_thousandths));
+        // Both have three decimals.
+        let price = price.and_then(|it| Price::from_decimal_exact(Quantity::from_thousandths(it).to_decimal()));
+        let (new, known) = (Terms { supplier, price, pack, least }, all.remove(&item).unwrap_or_default());
+        all.insert(item, if of.is_empty() { known.or(new) } else { new.or(known) });
+    }
+    Ok(all)
+}
+
+/// A delivery teaches the last price, the supplier of an item that had none, and the supplier's articles.
+pub(crate) async fn learn(change: &Change, document: &Document) -> Result<(), DbErr> {
+    let lines = || document.lines.iter().filter(|line| document.kind == Kind::Delivery && line.quantity.is_positive());
+    let prices: BTreeMap<_, _> = lines().filter_map(|line| Some((&line.item, line.price?.thousandths()))).collect();
+    let articles: BTreeMap<_, _> =
+        lines().filter(|it| !it.article.is_empty()).map(|it| (&it.article, &it.item)).collect();
+    let (to, supplier) = (&change.to, &document.party);
+    let chain = terms(to, "", Some(prices.keys().map(|item| item.as_str()).collect())).await?;
+    let mut learned = Vec::new();
+    for (item, price) in prices {
+        // A store names its supplier only if that is not the chain's, so that a change for the chain reaches it.
+        let is_other = chain.get(item).is_some_and(|terms| terms.supplier.as_ref() != Some(supplier));
+        learned.extend(values!["", item, Some(supplier.clone()), price]);
+        learned.extend(values![&document.store, item, is_other.then(|| supplier.clone()), price]);
+    }
+    bulk::write(to, &LEARNED, learned).await?;
+    bulk::write(
+        to,
+        &ARTICLE,
+        articles.into_iter().flat_map(|(article, item)| values![supplier, article, item]).collect(),
+    )
+    .await
+}
+
+fn add_recipes(recipes: &mut Recipes, found: Vec<(String, i64, String)>) -> Result<(), DbErr> {
+    for (item, from_ms, body) in found {
+        recipes.0.entry(item).or_default().insert(from_ms, from_json(&body)?);
+    }
+    Ok(())
+}
+
+/// The recipes of these items and of their parts.
+pub(crate) async fn recipes_of(db: &impl ConnectionTrait, items: BTreeSet<&str>) -> Result<Recipes, DbErr> {
+    let mut recipes = Recipes::default();
+    if rows::one::<String>(db, "SELECT item FROM stock_recipe LIMIT 1", values![]).await?.is_none() {
+        return Ok(recipes);
+    }
+    let mut asked: BTreeSet<String> = items.into_iter().map(str::to_owned).collect();
+    let mut open = Vec::from_iter(asked.clone());
+    for _ in 0..DEPTH_MAX {
+        let text = "SELECT item, from_ms, body FROM stock_recipe WHERE item IN";
+        add_recipes(&mut recipes, rows::among(db, text, values![], open.iter().map(String::as_str).collect()).await?)?;
+        let parts = recipes.0.values().flat_map(BTreeMap::values).flat_map(|recipe| &recipe.parts);
+        open = parts.filter(|(part, _)| asked.insert(part.clone())).map(|(part, _)| part.clone()).collect();
+        if open.is_empty() {
+            break;
+        }
+    }
+    Ok(recipes)
+}
+
+/// The rules, and whether shelf prices are without VAT.
+pub(crate) async fn margin_rules(db: &impl ConnectionTrait) -> Result<(Vec<MarginRule>, bool), DbErr> {
+    rows::setting(db, MARGINS).await
+}
+
+fn check_rules(rules: &[MarginRule]) -> Result<(), Mistake> {
+    check_count("rules", rules.len(), RULES_MAX)?;
+    let mut seen = BTreeSet::new();
+    for rule in rules {
+        require!(
+            (Percent::default()..Percent::ALL).contains(&rule.margin),
+            "margin",
+            "bad-range",
+            given = rule.margin,
+            min = 0,
+            max = 99
+        );
+        require!(
+            rule.ending.is_none_or(|it| (0..100_000).contains(&it.minor())),
+            "ending",
+            "bad-range",
+            given = rule.ending.unwrap_or_default(),
+            min = 0,
+            max = 999
+        );
+        require!(seen.insert(&rule.group), "group", "bad-part-twice", given = rule.group);
+    }
+    Ok(())
+}
+
+fn check_terms(item: &str, terms: &Terms) -> Result<(), Mistake> {
+    domain::item::check_code("item", &domain::ids::ItemCode(item.to_owned()))?;
+    for (field, given) in [("pack", terms.pack.unwrap_or_default()), ("least", terms.least.unwrap_or_default())] {
+        require!(
+            (Quantity::ZERO..=QUANTITY_MAX).contains(&given),
+            field,
+            "bad-range",
+            given = given,
+            min = 0,
+            max = QUANTITY_MAX
+        );
+    }
+    Ok(())
+}
+
+impl Stock {
+    /// Returns its id.
+    pub async fn put_supplier(&self, supplier: Supplier) -> Result<String, Error> {
+        let to = self.begin().await?.to;
+        let all = suppliers(&to).await?;
+        supplier.check(&all)?;
+        let Supplier { id, name, tax_number, contact, lead_days, interval_days } = supplier;
+        let id = if id.is_empty() { (all.len() + 1).to_string() } else { id };
+        bulk::write(
+            &to,
+            &SUPPLIER,
+            values![&id, name, tax_number, contact, i64::from(lead_days), i64::from(interval_days)],
+        )
+        .await?;
+        to.commit().await?;
+        Ok(id)
+    }
+
+    /// For a store, or with an empty one for the chain. The price stays.
+    pub async fn put_terms(&self, store: &str, item: &str, terms: Terms) -> Result<(), Error> {
+        check_terms(item, &terms)?;
+        let (to, [pack, least]) =
+            (self.begin().await?.to, [terms.pack, terms.least].map(|it| it.map(Quantity::thousandths)));
+        bulk::write(&to, &TERMS, values![store, item, terms.supplier, pack, least]).await?;
+        Ok(to.commit().await?)
+    }
+
+    /// It holds from now on; what was sold before keeps its recipe.
+    pub async fn put_recipe(&self, item: &str, recipe: Recipe) -> Result<(), Error> {
+        check_terms(item, &Terms::default())?;
+        let Change { to, now, .. } = self.begin().await?;
+        let (mut recipes, from_ms, body) = (Recipes::default(), now.timestamp_millis(), to_json(&recipe));
+        add_recipes(&mut recipes, rows::all(&to, "SELECT item, from_ms, body FROM stock_recipe", values![]).await?)?;
+        recipes.put(item, from_ms, recipe)?;
+        bulk::write(&to, &RECIPE, values![item, from_ms, body]).await?;
+        Ok(to.commit().await?)
+    }
+
+    pub async fn put_margin_rules(&self, rules: Vec<MarginRule>, is_vat_on_top: bool) -> Result<(), Error> {
+        check_rules(&rules)?;
+        Ok(rows::set(&self.database.writer, MARGINS, to_json(&(rules, is_vat_on_top))).await?)
+    }
+
+    /// A store without tills.
+    pub async fn add_warehouse(&self, code: &str) -> Result<(), Error> {
+        StoreId::new(code).map_err(|_| domain::mistake!("warehouse", "bad-store", given = code))?;
+        let to = self.begin().await?.to;
+        bulk::write(&to, &ledger::STORE, values![code, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
+        Ok(to.commit().await?)
+    }
+}

@@ -1,0 +1,231 @@
+//! The stock ledger: what it costs the intake of receipts, real sales beside bare inserts, and its pages at scale.
+//!
+//! The real sales are those of the long tests, in `OPENSTORE_SHARED`.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use backoffice::ledger::TradeLedger;
+use domain::stock::document::{Document, Kind, Line};
+use hq_node::node::HqNode;
+use link::apply::{Peer, PeerRole};
+use link::chain::Place;
+use migrations::bulk::{self, Shape};
+use migrations::{ServerMigrator, scratch};
+use sea_orm::Value;
+
+use crate::books::{Books, Moment, assert_same, document, pieces};
+use crate::table::{Table, Times, median, memory_mb, ms, rate};
+use crate::{ledger, model, retail};
+
+/// Of 500 receipts, in each turn.
+const BATCHES: usize = 200;
+const TURNS: usize = 3;
+const VISITS: usize = 30;
+const TOKEN: &str = "the-token-of-the-stock-bench";
+
+pub(crate) async fn measure(table: &mut Table) {
+    let shared = std::env::var_os("OPENSTORE_SHARED")
+        .map_or(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared"), PathBuf::from);
+    match shared.join("data/online_retail") {
+        data if data.is_dir() => real_sales(table, &data).await,
+        data => table.note(format!("no real sales in {}", data.display())),
+    }
+    intake(table).await;
+    pages(table).await;
+}
+
+fn start() -> Moment {
+    "2025-11-01T00:00:00Z".parse().expect("a time")
+}
+
+fn delivery(store: &str, items: impl Iterator<Item = String>) -> Document {
+    let lines = items.map(|item| Line { price: "0.70".parse().ok(), ..Line::new(item, pieces(500)) });
+    Document { lines: lines.collect(), ..document(Kind::Delivery, store, start(), &[]) }
+}
+
+/// A backlog of receipts: the time to take it in, and then to finish posting it.
+async fn take_backlog(keeps_stock: bool) -> (Duration, Duration) {
+    let (folder, codes) = (tempfile::tempdir().expect("a folder"), || (0..5_000).map(|item| format!("{item:05}")));
+    let books = Books::open(folder.path(), start(), codes()).await;
+    let (mut place, mut number) = (Place::default(), 0);
+    let batches: Vec<_> = (0..BATCHES).map(|_| (place, ledger::batch(&mut place, &mut number))).collect();
+    let stock = books.stock.clone();
+    if keeps_stock {
+        books.enter(delivery("S1", codes())).await;
+    }
+    // As the head office's chore, but without its pause.
+    let follow = async move {
+        loop {
+            stock.follow().await.expect("posted");
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    let follower = keeps_stock.then(|| actix::spawn(follow));
+    let (peer, began) = (Peer { name: "S1".to_owned(), role: PeerRole::Store }, Instant::now());
+    for (before, batch) in &batches {
+        link::inbox::take(&books.database, &TradeLedger::new(false), &peer, *before, batch).await.expect("taken");
+    }
+    let taken = began.elapsed();
+    books.stock.catch_up().await.expect("posted");
+    follower.inspect(|follower| follower.abort());
+    let sold = books.rows::<i64>("SELECT COUNT(*) FROM stock_movement WHERE till > 0").await;
+    assert_eq!(sold[0].unsigned_abs(), if keeps_stock { number * 10 } else { 0 });
+    (taken, began.elapsed() - taken)
+}
+
+async fn intake(table: &mut Table) {
+    let (count, mut turns) = (BATCHES as u64 * 500, Vec::new());
+    for _ in 0..TURNS {
+        let ((without, _), (with, rest)) = (take_backlog(false).await, take_backlog(true).await);
+        turns.push([
+            rate(count, with),
+            rate(count, without),
+            without.as_secs_f64() / with.as_secs_f64(),
+            rest.as_secs_f64(),
+        ]);
+    }
+    let [with, without, ratio, rest] = [0, 1, 2, 3].map(|nth| median(turns.iter().map(|turn| turn[nth]).collect()));
+    table.row(
+        "receipts taken in, stock kept",
+        format!("{with:.0} /s"),
+        format!("without stock: {without:.0} /s"),
+        ratio,
+    );
+    let ratios: Vec<_> = turns.iter().map(|turn| format!("{:.2}", turn[2])).collect();
+    table.note(format!(
+        "{count} receipts of ten lines; turns: {}; all were posted {rest:.1} s later",
+        ratios.join(", ")
+    ));
+}
+
+async fn real_sales(table: &mut Table, data: &Path) {
+    const COLUMNS: &[&str] = &[
+        "store",
+        "item",
+        "at_ms",
+        "till",
+        "number",
+        "line",
+        "kind",
+        "day",
+        "place",
+        "given",
+        "about",
+        "quantity",
+        "average",
+        "fifo",
+        "shortfall_average",
+        "shortfall_fifo",
+    ];
+    let (folder, retail) = (tempfile::tempdir().expect("a folder"), retail::load(data));
+    let books = Books::open(folder.path(), retail.end(), retail.items.clone()).await;
+    let played = retail.play(&books).await;
+    let expected = model::history(retail.events());
+    assert_same(&books.history().await, &expected, "as it came");
+    let (began, memory) = (Instant::now(), memory_mb("VmRSS"));
+    let (balances, differed) = books.stock.rebuild().await.expect("rebuilt");
+    let (rebuilt, memory) = (began.elapsed(), memory_mb("VmRSS") - memory);
+    assert_same(&books.history().await, &expected, "rebuilt");
+
+    type Row = (String, String, i64, i64, i64, i64, String, chrono::NaiveDate, i64, i64, i64);
+    let text = "SELECT store, item, at_ms, till, number, line, kind, day, quantity, average, fifo FROM stock_movement ORDER BY at_ms";
+    let (movements, bare) =
+        (books.rows::<Row>(text).await, scratch::open::<ServerMigrator>(folder.path(), "bare.sqlite").await);
+    let began = Instant::now();
+    // As many rows as 500 receipts have.
+    for some in movements.chunks(10_000) {
+        let row = |it: &Row| -> [Value; 16] {
+            let (store, item, at_ms, till, number, line, kind, day, quantity, average, fifo) = it.clone();
+            [
+                store.into(),
+                item.into(),
+                at_ms.into(),
+                till.into(),
+                number.into(),
+                line.into(),
+                kind.into(),
+                day.into(),
+                "".into(),
+                quantity.into(),
+                "".into(),
+                quantity.into(),
+                average.into(),
+                fifo.into(),
+                0_i64.into(),
+                0_i64.into(),
+            ]
+        };
+        let transaction = bare.begin().await.expect("a transaction");
+        bulk::write(&transaction, &Shape::new("stock_movement", COLUMNS), some.iter().flat_map(row).collect())
+            .await
+            .expect("inserted");
+        transaction.commit().await.expect("committed");
+    }
+    let inserted = began.elapsed().as_secs_f64();
+    for (what, took) in [("real sales, week by week", played), ("real sales, from nothing", rebuilt)] {
+        let limit = format!("bare inserts of the movements: {inserted:.1} s");
+        table.row(what, format!("{:.1} s", took.as_secs_f64()), limit, took.as_secs_f64() / inserted);
+    }
+    let (items, receipts, stores) =
+        (retail.items.len(), retail.receipts.len(), books.rows::<String>("SELECT store FROM stock_store").await.len());
+    table.note(format!(
+        "{receipts} receipts, {items} items, {stores} stores, {} movements: all equal the model",
+        movements.len()
+    ));
+    table.note(format!("{differed} of {balances} balances differed after the rebuild, which took {memory:.0} MB more"));
+}
+
+async fn pages(table: &mut Table) {
+    let folder = tempfile::tempdir().expect("a folder");
+    let settings = serde_json::json!({ "data": folder.path(), "listen": "127.0.0.1:0", "database": scratch::address(folder.path(), "hq").await,
+        "machines": [{ "machine": "bench", "token": TOKEN, "role": "hq_admin" }] });
+    let hq = HqNode::start(serde_json::from_value(settings).expect("settings")).await.expect("it starts");
+    let codes = |count: usize| (0..count).map(|item| format!("{item:06}"));
+    let books = Books::on(hq.database().clone(), start(), codes(100_000)).await;
+    let began = Instant::now();
+    books.enter(delivery("S0", codes(100_000))).await;
+    table.note(format!(
+        "a catalogue of 100,000 items is indexed, and a document with all of them posted, in {:.1} s",
+        began.elapsed().as_secs_f64()
+    ));
+    for store in 1..1_000 {
+        books.enter(delivery(&format!("S{store}"), codes(1_000))).await;
+    }
+    let (client, list) =
+        (reqwest::Client::new(), "SELECT item, quantity, average FROM stock_balance WHERE store = 'S0' ORDER BY item");
+    let of_item = "SELECT store, quantity, average FROM stock_balance WHERE item = '000500' AND store IN (SELECT store FROM stock_store)";
+    let search = "SELECT code, CAST(0 AS BIGINT), CAST(0 AS BIGINT) FROM stock_item WHERE search LIKE '%99999%'";
+    let first = format!("{list} LIMIT 200");
+    for (what, path, bare) in [
+        ("an item in 1,000 stores", "/stock/item?item=000500", of_item),
+        ("  all of them as JSON", "/stock/item?item=000500&format=json", of_item),
+        ("list of 100,000 items", "/stock?store=S0", &first),
+        ("  its last page", "/stock?store=S0&after=099800", &first),
+        ("  at a past moment", "/stock?store=S0&at=2025-10-01T00:00", &first),
+        ("  a search", "/stock?store=S0&q=99999", search),
+        ("  all of it as CSV", "/stock?store=S0&format=csv", list),
+        ("  what to order", "/stock/orders?store=S0", list),
+        ("  its warnings", "/stock/warnings?store=S0", list),
+    ] {
+        let (mut page, mut query) = (Times::default(), Times::default());
+        for _ in 0..VISITS {
+            let began = Instant::now();
+            let answer =
+                client.get(format!("{}{path}", hq.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
+            assert!(answer.error_for_status().expect("a page").bytes().await.expect("its body").len() > 1_000);
+            page.add(began.elapsed());
+            let began = Instant::now();
+            assert!(!books.rows::<(String, i64, i64)>(bare).await.is_empty());
+            query.add(began.elapsed());
+        }
+        let shown = format!("{:.1} ms, longest {:.1}", ms(page.median()), ms(page.per_mille(1_000)));
+        table.row(
+            what,
+            shown,
+            format!("the bare query: {:.1} ms", ms(query.median())),
+            ms(page.median()) / ms(query.median()),
+        );
+    }
+    hq.shutdown().await;
+}

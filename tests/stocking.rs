@@ -1,0 +1,10 @@
+//! Stock and its cost: the ledger against a model, the scenarios through a chain, and the pages.
+
+mod books;
+mod costs;
+mod model;
+mod month;
+mod pages;
+mod phone;
+mod retail;
+mod scenarios;
