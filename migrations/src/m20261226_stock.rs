@@ -44,6 +44,7 @@ const STATEMENTS: &[&str] = &[
     "CREATE INDEX stock_document_number ON stock_document (store, kind, number)",
     "CREATE INDEX stock_document_day ON stock_document (store, day)",
     "CREATE INDEX stock_document_party ON stock_document (party, kind)",
+    "CREATE INDEX stock_document_open ON stock_document (kind) WHERE is_open",
     "CREATE INDEX stock_document_basis ON stock_document (basis)",
     "CREATE INDEX stock_document_replaces ON stock_document (replaces)",
     "CREATE TABLE stock_change (document BIGINT NOT NULL, number BIGINT NOT NULL, at_ms BIGINT NOT NULL, \

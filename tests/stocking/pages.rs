@@ -118,7 +118,7 @@ fn an_invoice_is_read_as_it_was_saved_and_its_articles_are_learned() {
         upload(&admin, draft().await, file.clone()).await.expect("read");
         let read = [
             "MILK,Milk,1,3,3,2026-06-05,50.00,150.00,10,15.00",
-            "X-9,Not in the catalogue Сыр голландский,2,1.25,1.25,,600.00,750.00,10,75.00",
+            "X-9,Сыр голландский (Not in the catalogue),2,1.25,1.25,,600.00,750.00,10,75.00",
         ];
         assert_eq!(rows(&admin, "/stock/document?id=1").await, read);
         let form = |second| {

@@ -88,6 +88,49 @@ fn a_stocktake_on_a_phone_loses_nothing_and_counts_nothing_twice_when_the_line_i
 }
 
 #[test]
+#[ignore = "needs Chromium"]
+fn a_delivery_is_typed_with_suggestions_and_scanned_by_the_camera() {
+    in_system(async {
+        let (shop, stock, admin) = open().await;
+        let (id, browser) = (
+            stock.save("test", document(Kind::Delivery, "S1", at("09:00"), &[])).await.expect("a draft").id,
+            Browser::open(shop.folder.path()).await,
+        );
+        browser.go(&format!("{}/stock/document?id={id}", admin.at)).await;
+        browser.key_in("[name=name]", "admin").await;
+        browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
+        browser.key_in("tr:nth-child(8) [name='lines.item']", "toothp").await;
+        browser.holds("document.querySelector('#items option')?.value == 'PASTE'").await;
+        browser.key_in("tr:nth-child(8) [name='lines.item']", &format!("aste\n3\n{BREAD}\n2")).await;
+        browser.click("button[value=save]").await;
+        browser.holds("document.querySelector('td small')?.textContent == 'Toothpaste'").await;
+
+        // The camera shows a grey, blurred and slanted label, whose bars are drawn by another library.
+        let bars = barcoders::sym::ean13::EAN13::new(&MILK[..12]).expect("a barcode").encode();
+        let camera = format!(
+            "(() => {{ const canvas = Object.assign(document.createElement('canvas'), {{ width: 640, height: 480 }});
+            const pen = canvas.getContext('2d'); Object.assign(pen, {{ fillStyle: '#bbb' }}).fillRect(0, 0, 640, 480);
+            Object.assign(pen, {{ fillStyle: '#444', filter: 'blur(0.8px)' }}).setTransform(-1, 0, 0.1, 1, 500, 0);
+            {bars:?}.forEach((bar, nth) => bar && pen.rect(3.7 * nth, 140, 3.7, 200)); pen.fill();
+            setInterval(() => pen.fillRect(0, 0, 1, 1), 50); delete window.BarcodeDetector;
+            navigator.mediaDevices.getUserMedia = async () => canvas.captureStream(); return true; }})()"
+        );
+        browser.click("a[href^='/stock/scan']").await;
+        browser.holds("document.getElementById('scan')?.dataset.ready == 'true'").await;
+        browser.holds(&camera).await;
+        browser.click("#use-camera").await;
+        browser.holds("document.querySelector('#scans small')?.textContent == 'in all 1' && document.getElementById('camera').currentTime > 2").await;
+        let lines = stock.document(id).await.expect("a draft").lines;
+        assert_eq!(
+            lines.iter().map(|it| format!("{} {}", it.quantity, it.item)).collect::<Vec<_>>(),
+            ["3 PASTE", "2 BREAD", "1 MILK"]
+        );
+        browser.close().await;
+        shop.close().await;
+    });
+}
+
+#[test]
 fn scans_replace_what_was_ordered_and_late_ones_go_to_a_correction() {
     in_system(async {
         let (shop, stock, admin) = open().await;

@@ -6,6 +6,8 @@ use rust_decimal::prelude::ToPrimitive;
 use serde::{Deserialize, Serialize};
 
 use crate::fixed_point::fixed_point;
+use crate::money::Money;
+use crate::rounding::worth;
 
 /// The unit in which goods are sold.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,6 +69,18 @@ impl Quantity {
 
     pub const fn is_positive(self) -> bool {
         self.0 > 0
+    }
+
+    /// This many of `each`, to a thousandth.
+    #[must_use]
+    pub fn times(self, each: Quantity) -> Quantity {
+        self.scaled(each, Quantity::ONE)
+    }
+
+    /// Times `by` divided by `of`, which is positive; rounded and limited as [`worth`] does.
+    #[must_use]
+    pub fn scaled(self, by: Quantity, of: Quantity) -> Quantity {
+        Quantity(worth(Money::from_minor(self.0), by, of).minor())
     }
 
     /// True if no part of a unit is left over.

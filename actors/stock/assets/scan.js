@@ -1,6 +1,8 @@
 // The phone's page. A scan is stored on the phone before it is shown, and stays there until the server has answered for
 // it. It has an id, so sending it again does no harm.
 
+import { Bars } from "/stock/bars.js";
+
 const WAITING = "stock-waiting:";
 const BATCH_MAX = 200;
 const ANSWER_WITHIN_MS = 35000;
@@ -135,7 +137,7 @@ async function prepareForNoLine() {
   if (navigator.serviceWorker.controller) return;
   await Promise.race([taken, new Promise((done) => setTimeout(done, RETRY_MS))]);
   const files = [...document.querySelectorAll("link[rel=stylesheet], script[src]")].map((it) => it.href ?? it.src);
-  await Promise.all([location.href, ...files].map((address) => fetch(address)));
+  await Promise.all([location.href, "/stock/bars.js", ...files].map((address) => fetch(address)));
 }
 
 async function watch(stream, detector) {
@@ -149,15 +151,15 @@ async function watch(stream, detector) {
   }
 }
 
-cameraButton.hidden = !("BarcodeDetector" in window);
+cameraButton.hidden = !navigator.mediaDevices;
 cameraButton.addEventListener("click", async () => {
   const running = video.srcObject;
   running?.getTracks().forEach((track) => track.stop());
   try {
-    video.srcObject = running ? null : await navigator.mediaDevices.getUserMedia({ video: { facingMode: "environment" } });
+    video.srcObject = running ? null : await navigator.mediaDevices.getUserMedia({ video: { facingMode: "environment", width: 1280 } });
     video.hidden = Boolean(running);
     cameraButton.ariaPressed = String(!running);
-    if (!running) await video.play().then(() => watch(video.srcObject, new BarcodeDetector()));
+    if (!running) await video.play().then(() => watch(video.srcObject, new (window.BarcodeDetector ?? Bars)()));
   } catch {
     complain(trouble.dataset.noCamera);
   }

@@ -84,6 +84,7 @@ pub(crate) async fn items(db: &impl ConnectionTrait, codes: Vec<&str>) -> Result
 }
 
 /// Names by code.
+#[derive(serde::Serialize)]
 pub(crate) struct Names(BTreeMap<String, String>);
 
 impl Names {
@@ -106,6 +107,12 @@ pub(crate) struct Meant {
     /// The pieces of a pack, or the weight on a label.
     pub(crate) each: Quantity,
     pub(crate) expires: Option<NaiveDate>,
+}
+
+impl Meant {
+    pub(crate) fn one(item: impl Into<String>) -> Meant {
+        Meant { item: item.into(), each: Quantity::ONE, expires: None }
+    }
 }
 
 pub(crate) struct Finder<'a, C> {
@@ -133,9 +140,9 @@ impl<'a, C: ConnectionTrait> Finder<'a, C> {
     }
 
     pub(crate) async fn find(&self, text: &str) -> Result<Option<Meant>, DbErr> {
-        let (text, one) = (text.replace('\0', ""), |item| Meant { item, each: Quantity::ONE, expires: None });
+        let text = text.replace('\0', "");
         if let Some(item) = self.coded(&text).await? {
-            return Ok(Some(one(item)));
+            return Ok(Some(Meant::one(item)));
         }
         let scanned = Scanned::parse(&text);
         let (code, each, expires) = match &scanned.reading {
@@ -159,7 +166,7 @@ impl<'a, C: ConnectionTrait> Finder<'a, C> {
         }
         match self.rules.read(&scanned.text) {
             Some(Ok(label)) => self.labelled(label).await,
-            _ => Ok(self.only(name_key(&text)).await?.map(one)),
+            _ => Ok(self.only(name_key(&text)).await?.map(Meant::one)),
         }
     }
 

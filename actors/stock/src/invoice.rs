@@ -4,7 +4,6 @@ use std::io::{Seek, Write};
 
 use domain::money::{Money, Price};
 use domain::quantity::Quantity;
-use domain::rounding::worth;
 use domain::stock::document::{Document, Kind, LINES_MAX, Line};
 use domain::validation::{Mistake, check_count};
 use domain::vat::VatRate;
@@ -108,8 +107,7 @@ async fn identify(
         if let Some(meant) = finder.find(name).await? {
             if meant.each != Quantity::ONE {
                 line.invoiced = line.invoiced.or(line.price.map(|_| line.amount()));
-                let pieces = worth(Money::from_minor(line.quantity.thousandths()), meant.each, Quantity::ONE);
-                (line.quantity, line.price) = (Quantity::from_thousandths(pieces.minor()), None);
+                (line.quantity, line.price) = (meant.each.times(line.quantity), None);
             }
             line.item = meant.item;
             return Ok(());

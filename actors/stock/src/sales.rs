@@ -1,6 +1,6 @@
 //! Posts receipts, after the head office has applied them: a cursor for each till, as the exchange has.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
 use domain::numbers::Numbers;
 use domain::receipt::ReceiptKind;
@@ -28,7 +28,7 @@ const REST: u32 = 40;
 const WATCH: Duration = Duration::from_millis(300);
 const REST_MAX: Duration = Duration::from_secs(60);
 /// Of one run; the next run goes on.
-const STEPS_MAX: usize = 1_000_000;
+const STEPS_MAX: usize = 10_000_000;
 /// A cursor's version before its till was looked at, or while it has more to post.
 pub(crate) const FRESH: i64 = -2;
 const BEHIND: i64 = -1;
@@ -71,23 +71,26 @@ impl Stock {
     }
 
     pub(crate) async fn post_receipts(&self, cause: Cause, gives_way: bool) -> Result<(), DbErr> {
-        let (mut stores, mut inflow) = (Vec::new(), None);
+        let text = format!("SELECT DISTINCT store FROM ({CHANGED}) changed");
+        let mut stores = VecDeque::from(rows::all::<String>(&self.database.reader, &text, values![]).await?);
+        if !stores.is_empty() {
+            // So that no visitor waits for it after a large import.
+            self.index_catalogue().await?;
+        }
+        let mut inflow = None;
         for _ in 0..STEPS_MAX {
             if stores.is_empty() {
-                let text = format!("SELECT DISTINCT store FROM ({CHANGED}) changed");
-                stores = rows::all::<String>(&self.database.reader, &text, values![]).await?;
-                if stores.is_empty() {
-                    break;
-                }
-                self.index_catalogue().await?;
+                break;
             }
             if gives_way {
                 inflow = Some(self.give_way(inflow).await?);
             }
             let (change, mut receipts) = (self.begin().await?, 0);
             for _ in 0..STEP_STORES {
-                let Some(store) = stores.pop_if(|_| receipts < STEP_RECEIPTS) else { break };
-                receipts += post_store(&change, &store, cause).await?;
+                let Some(store) = stores.pop_front_if(|_| receipts < STEP_RECEIPTS) else { break };
+                let (count, has_more) = post_store(&change, &store, cause).await?;
+                receipts += count;
+                stores.extend(has_more.then_some(store));
             }
             change.to.commit().await?;
         }
@@ -115,10 +118,10 @@ impl Stock {
     }
 }
 
-/// Returns how many receipts were read.
-async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<usize, DbErr> {
+/// Returns how many receipts were read, and whether there are more.
+async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<(usize, bool), DbErr> {
     let changed: Vec<Changed> = rows::all(&change.to, &format!("{CHANGED} AND t.store = ?"), values![store]).await?;
-    let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok(0) };
+    let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok((0, false)) };
     let (limit, mut tills) = ((STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN), Vec::new());
     for till in changed {
         tills.push(read_till(&change.to, till, limit).await?);
@@ -127,6 +130,7 @@ async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<usize,
     let ends = tills.iter().filter(|till| till.has_more).filter_map(|till| till.receipts.iter().map(|it| it.1).max());
     let until_ms = ends.min().unwrap_or(i64::MAX);
     let (mut receipts, mut cursors, mut count) = (Vec::new(), Vec::new(), 0);
+    let mut has_more = false;
     for mut till in tills {
         for (sequence, at_ms, kind, body) in till.receipts {
             till.has_more |= at_ms > until_ms;
@@ -141,6 +145,7 @@ async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<usize,
                 receipts.extend(is_closed.then(|| from_body::<Receipt>(&body)).transpose().map_err(unreadable)?);
             }
         }
+        has_more |= till.has_more;
         let version = if till.has_more { BEHIND } else { till.version };
         cursors.extend(values![store, till.number, version, to_json(&till.seen), to_json(&till.posted)]);
     }
@@ -153,7 +158,7 @@ async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<usize,
     let sources = booking.write(movements).await?;
     documents::posting::follow_sources(change, sources, cause).await?;
     bulk::write(&change.to, &CURSOR, cursors).await?;
-    Ok(count)
+    Ok((count, has_more))
 }
 
 async fn read_till(db: &impl ConnectionTrait, changed: Changed, limit: usize) -> Result<Till, DbErr> {

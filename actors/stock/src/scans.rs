@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset, TimeDelta};
-use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::rounding::worth;
 use domain::stock::document::{Document, Kind, LINES_MAX, Line, State};
 use domain::validation::{Mistake, check_count, check_text};
 use sea_orm::DbErr;
@@ -71,8 +69,7 @@ async fn draft_for(change: &Change, id: i64, stores: &Stores) -> Result<Document
 
 /// Leaves the document as it was if the scan is refused.
 fn add(document: &mut Document, scan: &Scan, meant: &Meant, at: DateTime<FixedOffset>) -> Result<(), Mistake> {
-    let amount = worth(Money::from_minor(meant.each.thousandths()), scan.quantity, Quantity::ONE).minor();
-    let amount = Quantity::from_thousandths(amount);
+    let amount = meant.each.times(scan.quantity);
     Line::new(&meant.item, amount).check()?;
     let is_meant = |line: &Line| line.item == meant.item;
     let dated = document.lines.iter().position(|line| is_meant(line) && line.expires == meant.expires);
@@ -169,8 +166,7 @@ async fn take(
     let code: String = scan.code.chars().filter(|letter| !letter.is_control()).collect();
     check_text("item", code.trim(), CODE_CHARS_MAX)?;
     Line::new("-", scan.quantity).check()?;
-    let unknown = || Meant { item: code.trim().to_owned(), each: Quantity::ONE, expires: None };
-    let meant = finder.find(scan.code.trim()).await?.unwrap_or_else(unknown);
+    let meant = finder.find(scan.code.trim()).await?.unwrap_or_else(|| Meant::one(code.trim()));
     let is_new =
         rows::one::<String>(&change.to, "SELECT id FROM stock_scan WHERE id = ?", values![&scan.id]).await?.is_none();
     if is_new {

@@ -5,10 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::limits::QUANTITY_MAX;
-use crate::money::Money;
 use crate::quantity::Quantity;
 use crate::require;
-use crate::rounding::worth;
 use crate::validation::{Mistake, check_count};
 
 /// Of one recipe.
@@ -50,10 +48,11 @@ impl Recipes {
         for step in 0..STEPS_MAX {
             let Some((item, quantity)) = open.pop() else { break };
             match self.of(item, at_ms).filter(|recipe| step == 0 || recipe.is_made_to_order) {
-                Some(recipe) => open.extend(recipe.parts.iter().map(|(part, each)| {
-                    let needed = worth(Money::from_minor(each.thousandths()), quantity, recipe.yields);
-                    (part.as_str(), Quantity::from_thousandths(needed.minor()))
-                })),
+                Some(recipe) => {
+                    open.extend(
+                        recipe.parts.iter().map(|(part, each)| (part.as_str(), each.scaled(quantity, recipe.yields))),
+                    );
+                }
                 None if step == 0 => {}
                 None => {
                     found.entry(item).and_modify(|sum| *sum = *sum + quantity).or_insert(quantity);

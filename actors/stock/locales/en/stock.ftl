@@ -76,7 +76,7 @@ note-supplier-return = The goods leave at their cost; the price is what the supp
 help-at = If empty: now.
 help-place = If empty: the sales floor.
 help-to-place = If empty: the sales floor.
-help-lines = An item is its code, barcode or whole name. Prices are without VAT; an empty one is that of the last delivery. Saving adds more rows.
+help-lines = An item is its code, barcode or whole name. Prices are without VAT; an empty one is that of the last delivery.
 help-is-full = Goods that are not on the list are set to zero.
 help-to-order = With no ingredients it is a service.
 

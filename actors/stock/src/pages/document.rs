@@ -59,8 +59,10 @@ pub(super) async fn page(visit: &Visit) -> Answer {
     }
     let mut about = Section::new(visit.say("about"));
     about.facts = facts(visit, &document).await?;
-    let link =
-        |row: usize| Some(address(ITEM, &[("item", &items[row]), ("store", &document.store)])).filter(|_| !is_paper);
+    let link = |row: usize| {
+        Some(address(ITEM, &[("item", &items[row]), ("store", &document.store)]))
+            .filter(|_| !is_paper && !items[row].is_empty())
+    };
     let mut lines =
         Section::new(label(&visit.words, "lines")).table_of(&visit.words, &table, limit, &visit.say("no-lines"), link);
     if from == 0 && !has_more {
@@ -81,8 +83,7 @@ pub(super) async fn page(visit: &Visit) -> Answer {
     let mut sections = vec![about, lines.files(&address_of(document.id, ""))];
     if document.state == State::Draft && is_own {
         let editor = editor::sections(visit, &document, from).await?;
-        // An empty draft has nothing to show but its form.
-        sections.truncate(if document.lines.is_empty() { 0 } else { 2 });
+        sections.truncate(if document.lines.is_empty() { 1 } else { 2 });
         sections.extend(editor);
     } else {
         sections[0].forms.extend(actions(visit, &document, is_own).await?);
@@ -173,7 +174,7 @@ struct Shown<'a> {
     value: Option<Money>,
 }
 
-/// The table, the items of its rows, and whether more follow.
+/// The table, the items of its rows (empty for unknown ones), and whether more follow.
 async fn lines(
     visit: &Visit,
     document: &Document,
@@ -216,7 +217,7 @@ async fn lines(
     }
     let names = Names::of(visit.db(), shown.iter().map(|it| it.line.item.as_str()).collect()).await?;
     let name = |line: &Line| match names.get(&line.item) {
-        "" => format!("{} {}", visit.say("not-in-catalogue"), line.description),
+        "" => format!("{} ({})", line.description, visit.say("not-in-catalogue")).trim_start().to_owned(),
         name => name.to_owned(),
     };
     let any = |has: fn(&Line) -> bool| shown.iter().any(|it| has(it.line));
@@ -259,7 +260,8 @@ async fn lines(
             .money("value", |it| it.value.map(|value| if kind == Kind::Count { value } else { value.abs() }.minor()))
             .summed();
     }
-    Ok((rows.table(), shown.iter().map(|it| it.line.item.clone()).collect(), has_more))
+    let known = |it: &Shown| if names.get(&it.line.item).is_empty() { String::new() } else { it.line.item.clone() };
+    Ok((rows.table(), shown.iter().map(known).collect(), has_more))
 }
 
 /// Of a document, or with id 0 of the periods.

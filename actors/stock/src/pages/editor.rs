@@ -1,12 +1,12 @@
 //! The form of a draft, and all that is done to a document.
 
+use askama::Template;
 use domain::mistake;
-use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::rounding::worth;
 use domain::stock::document::{Document, Kind as Of, Line, Reason};
 use domain::validation::Mistake;
 use domain::word::word_of;
+use sea_orm::DatabaseConnection;
 use serde_json::json;
 use sheets::cell;
 use strum::VariantArray;
@@ -15,9 +15,9 @@ use web::sheet::{ROWS_SHOWN, Section};
 
 use super::listing::{address_of, named};
 use super::visit::{Reply, Visit, address, typed};
-use super::{Answer, DOCUMENTS, LINES_FILE, SCAN, document, label, suppliers};
-use crate::catalogue::Finder;
-use crate::{Error, scans, setup};
+use super::{Answer, DOCUMENTS, LINES_FILE, document, label, suppliers};
+use crate::catalogue::{Finder, Meant, Names};
+use crate::{Error, rows, scans, setup};
 
 const COLUMNS: [&str; 7] = ["item", "quantity", "expected", "damaged", "price", "vat_rate", "expires"];
 
@@ -35,6 +35,17 @@ fn has_column(kind: Of, column: &str) -> bool {
 /// The form has a page of the lines; this is the index of its first.
 pub(super) fn first_line(visit: &Visit, document: &Document) -> usize {
     visit.given("from").parse::<usize>().ok().filter(|_| !visit.wants_file()).unwrap_or(0).min(document.lines.len())
+}
+
+#[derive(Template)]
+#[template(path = "lines.html")]
+struct Helper {
+    names: String,
+}
+
+/// The script that suggests and names items in a form's table.
+pub(super) fn helper(names: &Names) -> Result<String, Error> {
+    Ok(Helper { names: rows::to_json(names) }.render().map_err(rows::unreadable)?)
 }
 
 fn moment_text(visit: &Visit, document: &Document) -> String {
@@ -91,59 +102,45 @@ pub(super) async fn sections(visit: &Visit, draft: &Document, from: usize) -> Re
     let mut edit =
         Section::new(visit.say("edit")).note(visit.say(&format!("note-{}", word_of(&kind).replace('_', "-"))));
     edit.forms.push(form);
+    let codes = draft.lines.iter().skip(from).take(ROWS_SHOWN).map(|line| line.item.as_str());
+    edit.html = helper(&Names::of(visit.db(), codes.collect()).await?)?;
     let mut file = Section::new(visit.say("lines-file")).note(visit.say("lines-file-note"));
-    let id = draft.id.to_string();
-    file.upload = Some(address(LINES_FILE, &[("id", &id)]));
-    file.links.extend(draft.lines.is_empty().then(|| (visit.say("scan-by-phone"), address(SCAN, &[("id", &id)]))));
+    file.upload = Some(address(LINES_FILE, &[("id", &draft.id.to_string())]));
     Ok(vec![edit, file])
 }
 
-/// A typed row. What the form does not show is kept from the line that it was.
-async fn read_line(
-    visit: &Visit,
-    finder: &Finder<'_, sea_orm::DatabaseConnection>,
-    kind: Of,
-    old: &mut Vec<Line>,
-    row: [&str; 7],
-) -> Result<Line, Error> {
+/// A row as it was typed.
+async fn read_line(visit: &Visit, finder: &Finder<'_, DatabaseConnection>, row: [&str; 7]) -> Result<Line, Error> {
     let [name, quantity, expected, damaged, price, vat, expires] = row;
-    let meant = finder.find(name).await?;
-    let (item, each) = meant.as_ref().map_or((name, Quantity::ONE), |meant| (meant.item.as_str(), meant.each));
-    let typed_quantity = visit.quantity("quantity", quantity)?.or((each != Quantity::ONE).then_some(Quantity::ONE));
-    let typed_quantity = typed_quantity.ok_or_else(|| mistake!("quantity", "bad-empty"))?;
-    Line::new(item, typed_quantity).check()?;
-    let quantity =
-        Quantity::from_thousandths(worth(Money::from_minor(each.thousandths()), typed_quantity, Quantity::ONE).minor());
-    // An item that the invoice did not name is known by its quantity once somebody has named it.
-    let is_renamed = |line: &Line| {
-        line.item == line.article.chars().take(line.item.chars().count()).collect::<String>()
-            && line.quantity == quantity
-    };
-    let was =
-        old.iter().position(|line| line.item == item).or_else(|| old.first().is_some_and(is_renamed).then_some(0));
-    let was = was.map(|nth| old.remove(nth));
-    let is_recounted = was.as_ref().is_none_or(|was| was.quantity != quantity);
-    let was = was.unwrap_or_default();
-    let price = typed("price", price, |text| cell::price(text, visit.decimals()))?;
-    let expected = if kind == Of::Delivery { visit.quantity("expected", expected)? } else { was.expected };
+    let meant = finder.find(name).await?.unwrap_or_else(|| Meant::one(name));
+    let quantity = visit.quantity("quantity", quantity)?.or((meant.each != Quantity::ONE).then_some(Quantity::ONE));
+    let quantity = quantity.ok_or_else(|| mistake!("quantity", "bad-empty"))?;
+    Line::new(&meant.item, quantity).check()?;
     Ok(Line {
-        item: item.to_owned(),
-        quantity,
         damaged: visit.quantity("damaged", damaged)?.unwrap_or_default(),
-        invoiced: was.invoiced.filter(|_| (price, expected) == (was.price, was.expected)),
-        expected,
-        price,
+        expected: visit.quantity("expected", expected)?,
+        price: typed("price", price, |text| cell::price(text, visit.decimals()))?,
         vat: typed("vat_rate", vat, cell::vat)?,
-        expires: visit.day("expires", expires)?.or(meant.and_then(|meant| meant.expires)),
-        // A typed count is of the document's moment, or if that is left open of now.
-        counted_ms: match was.counted_ms {
-            None if kind == Of::Count && is_recounted && visit.sent("at").is_empty() => {
-                Some(visit.asked.now.timestamp_millis())
-            }
-            counted_ms => counted_ms,
-        },
-        ..was
+        expires: visit.day("expires", expires)?.or(meant.expires),
+        ..Line::new(&meant.item, meant.each.times(quantity))
     })
+}
+
+/// Gives typed lines what the form does not show of the old ones. A line that an invoice or a scanner could not name is
+/// known again by its quantity. `counted_ms` is for the quantities that are new.
+fn carry_over(kind: Of, mut old: Vec<Line>, new: &mut [Line], counted_ms: Option<i64>) {
+    let mut take = |is_meant: &dyn Fn(&Line) -> bool| old.iter().position(is_meant).map(|nth| old.remove(nth));
+    let same: Vec<_> = new.iter().map(|line| take(&|was| was.item == line.item)).collect();
+    for (line, was) in new.iter_mut().zip(same) {
+        let was =
+            was.or_else(|| take(&|was| was.quantity == line.quantity && (was.scans > 0 || !was.article.is_empty())));
+        let is_recounted = was.as_ref().is_none_or(|was| was.quantity != line.quantity);
+        let was = was.unwrap_or_default();
+        line.expected = if kind == Of::Delivery { line.expected } else { was.expected };
+        line.invoiced = was.invoiced.filter(|_| (line.price, line.expected) == (was.price, was.expected));
+        line.counted_ms = was.counted_ms.or(counted_ms.filter(|_| is_recounted));
+        (line.article, line.description, line.scans) = (was.article, was.description, was.scans);
+    }
 }
 
 async fn read(visit: &Visit, mut draft: Document) -> Result<Document, Error> {
@@ -159,15 +156,19 @@ async fn read(visit: &Visit, mut draft: Document) -> Result<Document, Error> {
     (draft.due, draft.is_full) = (visit.day("due", visit.sent("due"))?, !visit.sent("is_full").is_empty());
     draft.reason = named(visit.sent("reason")).unwrap_or_default();
     let page = from..draft.lines.len().min(from + ROWS_SHOWN);
-    let (mut old, mut new) = (draft.lines[page.clone()].to_vec(), Vec::new());
+    let mut new = Vec::new();
     let (finder, rows) = (Finder::new(visit.db(), visit.today()).await?, visit.sent_rows("lines", COLUMNS));
     domain::validation::check_count("lines", rows.len(), ROWS_SHOWN * 10)?;
     for (number, row) in rows {
-        new.push(read_line(visit, &finder, kind, &mut old, row).await.map_err(|error| match error {
+        new.push(read_line(visit, &finder, row).await.map_err(|error| match error {
             Error::Invalid(mistake) => mistake.within(&number.to_string(), ".").into(),
             other => other,
         })?);
     }
+    // A count is of now, unless somebody has dated it.
+    let is_undated = visit.sent("at").is_empty() || (draft.is_scanned && draft.replaces == 0);
+    let counted_ms = (kind == Of::Count && is_undated).then(|| visit.asked.now.timestamp_millis());
+    carry_over(kind, draft.lines[page.clone()].to_vec(), &mut new, counted_ms);
     draft.lines.splice(page, new);
     scans::fill_prices(visit.db(), &mut draft).await?;
     Ok(draft)

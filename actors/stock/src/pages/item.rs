@@ -177,8 +177,8 @@ async fn recipe(visit: &Visit, item: &str) -> Result<Section, Error> {
         (false, false) => "recipe-ahead",
     };
     let mut section = Section::new(visit.say("recipe"));
+    let names = Names::of(visit.db(), recipe.parts.iter().map(|it| it.0.as_str()).collect()).await?;
     if !recipe.parts.is_empty() {
-        let names = Names::of(visit.db(), recipe.parts.iter().map(|it| it.0.as_str()).collect()).await?;
         let rows = Rows::new(&recipe.parts).text("item", |it| &it.0).text("name", |it| names.get(&it.0));
         let link = |row: usize| Some(visit.here_with("item", &recipe.parts[row].0));
         section = visit.table(visit.say("recipe"), &rows.quantity("quantity", |it| it.1).table(), link);
@@ -194,7 +194,10 @@ async fn recipe(visit: &Visit, item: &str) -> Result<Section, Error> {
         recipe.parts.iter().map(|(item, quantity)| json!({ "item": item, "quantity": quantity })).collect();
     let form = Form::post(visit.say("edit"), visit.here(), vec![button("recipe", visit.say("save"))]).fields(fields);
     let form = form.editing(&json!({ "to_order": recipe.is_made_to_order, "yields": recipe.yields, "parts": parts }));
-    section.forms.extend(visit.visitor.may(Right::ManageStock).then_some(form));
+    if visit.visitor.may(Right::ManageStock) {
+        section.forms.push(form);
+        section.html = super::editor::helper(&names)?;
+    }
     Ok(section.note(visit.say(note)))
 }
 

@@ -75,7 +75,7 @@ pub(super) async fn page(visit: &Visit) -> Answer {
 }
 
 /// A condition on `stock_item i` for what was searched, with its values.
-async fn searched(visit: &Visit) -> Result<(String, Vec<sea_orm::Value>), Error> {
+pub(super) async fn searched(visit: &Visit) -> Result<(String, Vec<sea_orm::Value>), Error> {
     let (asked, words) = (visit.given("q"), search_form(visit.given("q")));
     let scanned = Finder::new(visit.db(), visit.today()).await?.find(asked).await?.map(|meant| meant.item);
     let words: BTreeSet<&str> = words.split(' ').take(WORDS_MAX).collect();

@@ -10,7 +10,7 @@ use web::texts::Words;
 
 use super::listing::address_of;
 use super::visit::{Reply, Visit};
-use super::{Answer, document, said};
+use super::{Answer, document, list, said};
 use crate::Error;
 use crate::catalogue::Names;
 use crate::rows::{self, values};
@@ -19,19 +19,25 @@ use crate::scans::{BATCH_MAX, Scan, Taken};
 /// Of the catalogue, in one answer; fewer if they are long.
 const PAGE_ITEMS: i64 = 5_000;
 const PAGE_BYTES: usize = 400_000;
+const SUGGESTED: usize = 20;
 
-pub(super) fn assets() -> [Guarded; 3] {
-    fn file(kind: &str, text: &'static str) -> HttpResponse {
-        HttpResponse::Ok().content_type(format!("text/{kind}; charset=utf-8")).body(text)
+pub(super) fn assets() -> [Guarded; 5] {
+    macro_rules! asset {
+        ($name:literal, $kind:literal) => {
+            get(concat!("/stock/", $name), None, |route| {
+                let text = || include_str!(concat!("../../assets/", $name));
+                route.to(move || async move {
+                    HttpResponse::Ok().content_type(concat!($kind, "; charset=utf-8")).body(text())
+                })
+            })
+        };
     }
     [
-        get("/stock/scan.js", None, |route| {
-            route.to(async || file("javascript", include_str!("../../assets/scan.js")))
-        }),
-        get("/stock/offline.js", None, |route| {
-            route.to(async || file("javascript", include_str!("../../assets/offline.js")))
-        }),
-        get("/stock/scan.css", None, |route| route.to(async || file("css", include_str!("../../assets/scan.css")))),
+        asset!("scan.js", "text/javascript"),
+        asset!("bars.js", "text/javascript"),
+        asset!("offline.js", "text/javascript"),
+        asset!("lines.js", "text/javascript"),
+        asset!("scan.css", "text/css"),
     ]
 }
 
@@ -52,8 +58,15 @@ pub(super) async fn page(visit: &Visit) -> Answer {
     Ok(Reply::Page { title: document::title(visit, &document), status: 200, html })
 }
 
-/// Code, name and barcodes of the items after `after`, so that the phone can name them without a line.
+/// Code, name and barcodes of the items after `after`, so that the phone can name them without a line; or of the
+/// first that match `q`.
 pub(super) async fn items(visit: &Visit) -> Answer {
+    if !visit.given("q").is_empty() {
+        let (condition, values) = list::searched(visit).await?;
+        let text =
+            format!("SELECT code, name, barcodes FROM stock_item i WHERE {condition} ORDER BY code LIMIT {SUGGESTED}");
+        return Ok(Reply::json(&rows::all::<(String, String, String)>(visit.db(), &text, values).await?));
+    }
     let text = "SELECT code, name, barcodes FROM stock_item WHERE code > ? ORDER BY code LIMIT ?";
     let mut found: Vec<(String, String, String)> =
         rows::all(visit.db(), text, values![visit.given("after"), PAGE_ITEMS]).await?;
