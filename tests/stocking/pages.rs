@@ -117,8 +117,8 @@ fn an_invoice_is_read_as_it_was_saved_and_its_articles_are_learned() {
             async || stock.save("test", document(Kind::Delivery, "S1", at("09:00"), &[])).await.expect("a draft").id;
         upload(&admin, draft().await, file.clone()).await.expect("read");
         let read = [
-            "MILK,Milk,1,3,3,2026-06-05,50.00,150.00,10,15.00",
-            "X-9,Сыр голландский (Not in the catalogue),2,1.25,1.25,,600.00,750.00,10,75.00",
+            "MILK,Milk,Молоко,1,3,3,2026-06-05,50.00,150.00,10,15.00",
+            "X-9,Not in the catalogue,Сыр голландский,2,1.25,1.25,,600.00,750.00,10,75.00",
         ];
         assert_eq!(rows(&admin, "/stock/document?id=1").await, read);
         let form = |second| {
@@ -144,9 +144,21 @@ fn an_invoice_is_read_as_it_was_saved_and_its_articles_are_learned() {
 
         upload(&admin, 2, "SKU,Qty,Unit price,Amount\nBAG,3000,0.0333,99.90\n").await.expect("read");
         assert_eq!(rows(&admin, "/stock/document?id=2").await, ["BAG,Bag,1,3000,3000,0.033,99.90,22,21.98"]);
+        for file in [
+            "SKU,Qty,Price,VAT\nMILK,3,50.00,10\n",
+            "SKU,Qty,Price,VAT\nMILK,3,50.00,15.00\n",
+            "SKU,Qty,Price,Total\nMILK,3,50.00,165.00\n",
+            "SKU,Qty,\"Price, incl. VAT\",Amount\nMILK,3,55.00,165.00\n",
+            "Код;Кол-во;Цена;Сумма;НДС;Сумма с НДС\n1;2;3;4;5;6\nMILK;3;60,00;150,00;15,00;165,00\nBAG;;7,00;;;\n",
+        ] {
+            upload(&admin, 2, file).await.expect(file);
+            assert_eq!(rows(&admin, "/stock/document?id=2").await, ["MILK,Milk,1,3,3,50.00,150.00,10,15.00"], "{file}");
+        }
         for (file, why) in [
             ("SKU,Price\nBAG,1\n", "Quantity: this column is missing"),
             ("SKU,Qty\nBAG,1\nBAG,many\n", "Line 3, Quantity: \"many\""),
+            ("SKU;Qty;Price\nBAG;1.200;0,50\n", "Line 2, Quantity: \"1.200\" may be thousands"),
+            ("SKU,Qty,Price,Amount\nBAG,,1.00,5.00\n", "Line 2, Quantity: it is empty"),
         ] {
             let refused = upload(&admin, 2, file).await.expect_err(why);
             assert!(refused.contains(why), "{refused}");

@@ -9,7 +9,8 @@ use domain::validation::{Mistake, check_count};
 use domain::vat::VatRate;
 use domain::{mistake, require};
 use sea_orm::{ConnectionTrait, DbErr};
-use sheets::{Options, Row, Sheet, cell, find_column, is_named};
+use sheets::cell::DateOrder;
+use sheets::{Decimals, Options, Row, Sheet, cell, find_column, is_named};
 
 use crate::catalogue::{self, Finder};
 use crate::rows::{self, values};
@@ -29,75 +30,155 @@ struct Given {
     barcode: String,
     code: String,
     line: Line,
-    /// The price and the sum have VAT in them.
-    is_gross: bool,
 }
 
-fn read(bytes: &[u8]) -> Result<Vec<Given>, Mistake> {
+/// Where a file has what.
+struct Layout {
+    barcode: Option<usize>,
+    code: Option<usize>,
+    name: Option<usize>,
+    quantity: usize,
+    /// With whether it includes VAT.
+    price: Option<(usize, bool)>,
+    sum: Option<(usize, bool)>,
+    /// With whether its heading says that it is a rate. Under a bare "VAT" there may be amounts.
+    vat: Option<(usize, bool)>,
+    expires: Option<usize>,
+    decimals: Decimals,
+    date_order: DateOrder,
+}
+
+impl Layout {
+    fn of(sheet: &Sheet) -> Result<Layout, Mistake> {
+        let column = |field| find_column(sheet.header(), &aliases(field));
+        let flagged = |field, flag| Ok::<_, Mistake>(column(field)?.map(|at| (at, flag)));
+        // "Price, incl. VAT" also passes for "price", since what follows a comma is taken for a remark.
+        let bare = |field, gross: Option<(usize, bool)>| {
+            Ok::<_, Mistake>(column(field)?.filter(|at| gross != Some((*at, true))))
+        };
+        let (gross_price, gross_sum) = (flagged("gross_price", true)?, flagged("gross_sum", true)?);
+        let price = flagged("net_price", false)?.or(bare("price", gross_price)?.map(|at| (at, false))).or(gross_price);
+        let is_gross = gross_sum.is_none() && price.is_some_and(|(_, is_gross)| is_gross);
+        let layout = Layout {
+            barcode: column("barcode")?,
+            code: column("code")?,
+            name: column("name")?,
+            quantity: column("quantity")?.ok_or_else(|| mistake!("quantity", "bad-column-missing"))?,
+            price,
+            sum: flagged("net_sum", false)?.or(bare("sum", gross_sum)?.map(|at| (at, is_gross))).or(gross_sum),
+            vat: flagged("vat_rate", true)?.or(flagged("vat", false)?),
+            expires: column("expires")?,
+            decimals: sheet.decimals(),
+            date_order: sheet.date_order(),
+        };
+        require!(layout.barcode.or(layout.code).or(layout.name).is_some(), "item", "bad-column-missing");
+        Ok(layout)
+    }
+
+    /// `None` for totals, signatures, headings of groups, and goods that were not delivered.
+    fn read(&mut self, row: &Row) -> Result<Option<Given>, Mistake> {
+        fn read<'a, T>(
+            field: &str,
+            cell: Option<&'a str>,
+            by: impl Fn(&'a str) -> Result<T, Mistake>,
+        ) -> Result<Option<T>, Mistake> {
+            cell.map(by).transpose().map_err(|mistake| mistake.within(field, "."))
+        }
+        let at = |column: Option<usize>| column.map(|column| row.cell(column)).filter(|cell| !cell.is_empty());
+        let [price, sum, vat] = [self.price, self.sum, self.vat].map(|column| at(column.map(|it| it.0)));
+        let numbers_columns =
+            row.filled() > 3 && row.cells().filter(|it| !it.is_empty()).zip(1..).all(|(it, n)| it.parse() == Ok(n));
+        if row.is_total() || numbers_columns || at(self.barcode).or(at(self.code)).or(at(self.name)).is_none() {
+            return Ok(None);
+        }
+        let decimals = self.decimals;
+        let Some(quantity) = read("quantity", at(Some(self.quantity)), |it| quantity(it, decimals))? else {
+            let is_charged =
+                price.is_some() && sum.is_some_and(|it| cell::money(it, decimals).is_ok_and(Money::is_positive));
+            require!(!is_charged, "quantity", "bad-empty");
+            return Ok(None);
+        };
+        row.check_width()?;
+        let mut line = Line::new("-", quantity);
+        line.invoiced = read("amount", sum, |it| cell::money(it, decimals))?;
+        let price = read("price", price, |it| cell::price(it, decimals));
+        // A price with four decimals cannot be kept, but its sum says all.
+        line.price = if line.invoiced.is_some() { price.unwrap_or_default() } else { price? };
+        match read("vat_rate", vat, cell::vat) {
+            Err(_)
+                if matches!(self.vat, Some((_, false))) && vat.is_some_and(|it| cell::money(it, decimals).is_ok()) =>
+            {
+                self.vat = None
+            }
+            rate => line.vat = rate?,
+        }
+        line.expires = read("expires", at(self.expires), |it| cell::date(it, self.date_order))?;
+        line.description = read("name", at(self.name), cell::text)?.unwrap_or_default().into_owned();
+        line.check()?;
+        let barcode = read("item", at(self.barcode), cell::barcodes)?.into_iter().flatten().next().unwrap_or_default();
+        Ok(Some(Given {
+            barcode,
+            code: read("item", at(self.code), cell::code)?.unwrap_or_default().into_owned(),
+            line,
+        }))
+    }
+
+    /// Whether what was read as the line's rate is the amount of VAT at the catalogue's rate.
+    fn has_vat_amount(&self, line: &Line, own: VatRate) -> bool {
+        let (Some((_, false)), Some(VatRate::Percent { hundredths })) = (self.vat, line.vat) else { return false };
+        let sum = line.invoiced.unwrap_or_else(|| line.amount());
+        let is_it = |vat: Money| (vat.minor() - i64::from(hundredths)).abs() <= 1;
+        line.vat != Some(own) && hundredths > 0 && (is_it(own.added_to(sum)) || is_it(own.contained_in(sum)))
+    }
+
+    /// Gives the line its sum without VAT, by the file's sum or price.
+    fn make_net(&self, line: &mut Line) {
+        let (rate, by_price) = (line.vat.unwrap_or(VatRate::None), line.price.map(|_| line.amount()));
+        let net = |sum: Money, column: Option<(usize, bool)>| match column {
+            Some((_, true)) => sum - rate.contained_in(sum),
+            _ => sum,
+        };
+        // A bare "Total" beside a price without VAT may have the VAT in it.
+        let is_gross =
+            |sum: &Money| by_price.is_some_and(|it| it != *sum && (it + rate.added_to(it) - *sum).minor().abs() <= 1);
+        let by_sum = line.invoiced.filter(|sum| !is_gross(sum)).map(|sum| net(sum, self.sum));
+        line.invoiced = by_sum.or(by_price.map(|sum| net(sum, self.price)));
+    }
+}
+
+/// "1.200" in a file with decimal commas may be a weight or twelve hundred pieces.
+fn quantity(text: &str, decimals: Decimals) -> Result<Quantity, Mistake> {
+    match cell::price(text, decimals) {
+        Err(doubt) if doubt.key == "bad-cell-thousands" => Err(doubt),
+        _ => cell::weight(text, decimals),
+    }
+}
+
+fn read(bytes: &[u8]) -> Result<(Layout, Vec<Given>), Mistake> {
     let spool = || {
         let mut file = tempfile::tempfile()?;
         file.write_all(bytes)?;
         file.rewind().map(|()| file)
     };
-    let file = spool().map_err(|error| mistake!("", "bad-sheet-unreadable", why = error))?;
-    let known = aliases("");
+    let (file, known) = (spool().map_err(|error| mistake!("", "bad-sheet-unreadable", why = error))?, aliases(""));
     let mut sheet = Sheet::read(file, &Options::default(), &|name| is_named(name, &known))?;
-    let header = sheet.header().to_vec();
-    let column = |field| find_column(&header, &aliases(field));
-    // "Price, incl. VAT" also passes for "price", since what follows a comma is taken for a remark.
-    let net = |net, gross| Ok::<_, Mistake>((column(net)?.filter(|at| Ok(Some(*at)) != column(gross)), column(gross)?));
-    let ((price, gross_price), (sum, gross_sum)) = (net("price", "gross_price")?, net("sum", "gross_sum")?);
-    let is_gross = price.or(sum).is_none() && gross_price.or(gross_sum).is_some();
-    let (price, sum) = if is_gross { (gross_price, gross_sum) } else { (price, sum) };
-    let [barcode, code, name, vat, expires] = ["barcode", "code", "name", "vat", "expires"].map(column);
-    let (barcode, code, name, vat, expires) = (barcode?, code?, name?, vat?, expires?);
-    let quantity = column("quantity")?.ok_or_else(|| mistake!("quantity", "bad-column-missing"))?;
-    require!(barcode.or(code).or(name).is_some(), "item", "bad-column-missing");
-    let (mut all, mut row, decimals, order) = (Vec::new(), Row::default(), sheet.decimals(), sheet.date_order());
+    let (mut layout, mut all, mut row) = (Layout::of(&sheet)?, Vec::new(), Row::default());
     while sheet.next_row(&mut row)? {
-        let at = |column: Option<usize>| column.map(|column| row.cell(column)).filter(|cell| !cell.is_empty());
-        let is_numbering =
-            row.filled() > 3 && row.cells().filter(|it| !it.is_empty()).zip(1..).all(|(it, n)| it.parse() == Ok(n));
-        // Totals, signatures and headings of groups.
-        if row.is_total()
-            || is_numbering
-            || at(barcode).or(at(code)).or(at(name)).is_none()
-            || at(Some(quantity)).is_none()
-        {
-            continue;
-        }
-        let given = || {
-            row.check_width()?;
-            let within = |field: &'static str| move |mistake: Mistake| mistake.within(field, ".");
-            let mut line = Line::new("-", cell::weight(row.cell(quantity), decimals).map_err(within("quantity"))?);
-            line.invoiced = at(sum).map(|it| cell::money(it, decimals)).transpose().map_err(within("amount"))?;
-            let price = at(price).map(|it| cell::price(it, decimals)).transpose();
-            // A price with four decimals cannot be kept, but its sum says all.
-            line.price =
-                if line.invoiced.is_some() { price.unwrap_or_default() } else { price.map_err(within("price"))? };
-            line.vat = at(vat).map(cell::vat).transpose().map_err(within("vat"))?;
-            line.expires = at(expires).map(|it| cell::date(it, order)).transpose().map_err(within("expires"))?;
-            line.description =
-                at(name).map(cell::text).transpose().map_err(within("name"))?.unwrap_or_default().into_owned();
-            line.check()?;
-            let barcode = at(barcode).map(cell::barcodes).transpose().map_err(within("item"))?.unwrap_or_default();
-            let code = at(code).map(cell::code).transpose().map_err(within("item"))?.unwrap_or_default().into_owned();
-            Ok(Given { barcode: barcode.into_iter().next().unwrap_or_default(), code, line, is_gross })
-        };
-        all.push(given().map_err(|mistake: Mistake| mistake.within(&row.number().to_string(), "."))?);
+        all.extend(layout.read(&row).map_err(|mistake| mistake.within(&row.number().to_string(), "."))?);
         check_count("lines", all.len(), LINES_MAX)?;
     }
     require!(!all.is_empty(), "", "bad-no-lines");
-    Ok(all)
+    Ok((layout, all))
 }
 
 /// The barcode says most; then what this supplier's article meant before; then our own code, and the name.
+/// Returns the pieces in one unit of the line.
 async fn identify(
     db: &impl ConnectionTrait,
     finder: &Finder<'_, impl ConnectionTrait>,
     supplier: &str,
     given: &mut Given,
-) -> Result<(), DbErr> {
+) -> Result<Quantity, DbErr> {
     let line = &mut given.line;
     let names = [&given.code, &given.barcode, &line.description];
     line.article = names.into_iter().find(|name| !name.is_empty()).cloned().unwrap_or_default();
@@ -105,17 +186,13 @@ async fn identify(
     let learned = rows::one::<String>(db, text, values![supplier, &line.article]).await?.unwrap_or_default();
     for name in [&given.barcode, &learned, &given.code, &line.description].into_iter().filter(|name| !name.is_empty()) {
         if let Some(meant) = finder.find(name).await? {
-            if meant.each != Quantity::ONE {
-                line.invoiced = line.invoiced.or(line.price.map(|_| line.amount()));
-                (line.quantity, line.price) = (meant.each.times(line.quantity), None);
-            }
             line.item = meant.item;
-            return Ok(());
+            return Ok(meant.each);
         }
     }
     // Somebody must say which item it is; the next invoice will know.
     line.item = line.article.chars().take(domain::item::CODE_CHARS_MAX).collect::<String>().trim_end().to_owned();
-    Ok(())
+    Ok(Quantity::ONE)
 }
 
 /// The price of one unit, to a tenth of the minor unit.
@@ -127,23 +204,24 @@ impl Stock {
     /// Replaces the lines of a draft by those of a CSV or Excel file.
     pub(crate) async fn read_lines(&self, document: &mut Document, file: Vec<u8>) -> Result<(), Error> {
         let read = tokio::task::spawn_blocking(move || read(&file)).await;
-        let (mut all, reader) = (read.map_err(rows::unreadable)??, &self.database.reader);
-        let finder = Finder::new(reader, self.clock.now().date_naive()).await?;
+        let ((layout, mut all), reader) = (read.map_err(rows::unreadable)??, &self.database.reader);
+        let (finder, mut packs) = (Finder::new(reader, self.clock.now().date_naive()).await?, Vec::new());
         for given in &mut all {
-            identify(reader, &finder, &document.party, given).await?;
+            packs.push(identify(reader, &finder, &document.party, given).await?);
         }
         let items = catalogue::items(reader, all.iter().map(|given| given.line.item.as_str()).collect()).await?;
-        let lines = all.into_iter().map(|Given { mut line, is_gross, .. }| {
-            line.vat = line.vat.or(items.get(&line.item).map(|item| item.vat));
-            if is_gross && let Some(gross) = line.invoiced.or(line.price.map(|_| line.amount())) {
-                (line.invoiced, line.price) =
-                    (Some(gross - line.vat.unwrap_or(VatRate::None).contained_in(gross)), None);
-            }
-            line.price = line.invoiced.and_then(|sum| unit_price(sum, line.quantity)).or(line.price);
+        let own_rate = |line: &Line| items.get(&line.item).map(|item| item.vat);
+        let has_amounts =
+            all.iter().any(|it| own_rate(&it.line).is_some_and(|own| layout.has_vat_amount(&it.line, own)));
+        let lines = all.into_iter().zip(packs).map(|(Given { mut line, .. }, pieces)| {
+            line.vat = line.vat.filter(|_| layout.vat.is_some() && !has_amounts).or(own_rate(&line));
+            layout.make_net(&mut line);
+            line.quantity = pieces.times(line.quantity);
+            let is_exact = line.price.is_some() && Some(line.amount()) == line.invoiced;
+            line.price =
+                line.invoiced.filter(|_| !is_exact).and_then(|sum| unit_price(sum, line.quantity)).or(line.price);
             line.expected = Some(line.quantity).filter(|_| document.kind.receives());
-            if document.kind != Kind::Delivery {
-                line.invoiced = None;
-            }
+            line.invoiced = line.invoiced.filter(|_| document.kind == Kind::Delivery);
             line
         });
         (document.lines, document.is_scanned) = (lines.collect(), false);

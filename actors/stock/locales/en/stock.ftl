@@ -222,6 +222,7 @@ column-parts = Ingredients
 column-party = From or to
 column-reference = Invoice no.
 column-state = State
+column-in-file = Name in the file
 column-line = Line
 column-lines = Lines
 column-documents = Documents

@@ -222,6 +222,7 @@ column-parts = Ингредиенты
 column-party = Контрагент
 column-reference = № накладной
 column-state = Состояние
+column-in-file = Название в файле
 column-line = Строка
 column-lines = Строки
 column-documents = Документы

@@ -222,6 +222,7 @@ column-parts = Інгредієнти
 column-party = Контрагент
 column-reference = № накладної
 column-state = Стан
+column-in-file = Назва у файлі
 column-line = Рядок
 column-lines = Рядки
 column-documents = Документи

@@ -217,12 +217,15 @@ async fn lines(
     }
     let names = Names::of(visit.db(), shown.iter().map(|it| it.line.item.as_str()).collect()).await?;
     let name = |line: &Line| match names.get(&line.item) {
-        "" => format!("{} ({})", line.description, visit.say("not-in-catalogue")).trim_start().to_owned(),
+        "" => visit.say("not-in-catalogue"),
         name => name.to_owned(),
     };
     let any = |has: fn(&Line) -> bool| shown.iter().any(|it| has(it.line));
     let mut rows = Rows::new(&shown).text("item", |it| &it.line.item).text("name", |it| name(it.line));
     if document.state == State::Draft {
+        if any(|line| !line.description.is_empty()) {
+            rows = rows.text("in_file", |it| &it.line.description);
+        }
         rows = rows.count("line", |it| it.number);
     }
     if any(|line| line.expected.is_some()) {
