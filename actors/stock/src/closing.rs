@@ -1,13 +1,10 @@
-//! Closed periods, and rebuilding the ledger from receipts and documents.
-
-use std::collections::BTreeMap;
+//! Closed periods.
 
 use chrono::{Datelike, NaiveDate};
 use domain::require;
 use domain::validation::Mistake;
 use sea_orm::{ConnectionTrait, DbErr};
 
-use crate::ledger::Cause;
 use crate::rows::{self, sum, to_json, values};
 use crate::{Error, Stock, documents};
 
@@ -57,45 +54,5 @@ impl Stock {
         rows::set(&change.to, KEY, to_json(&day)).await?;
         documents::note(&change, 0, who, if opens { "reopened" } else { "closed" }, day.to_string()).await?;
         Ok(change.to.commit().await?)
-    }
-
-    /// Computes all movements, balances and open days again from receipts and posted documents. Returns how many
-    /// balances there are, and how many of them differ from before.
-    pub async fn rebuild(&self) -> Result<(usize, usize), Error> {
-        self.catch_up().await?;
-        let before = self.fingerprints().await?;
-        let change = self.begin().await?;
-        let (to, closed) = (&change.to, change.closed.unwrap_or_default());
-        for table in ["stock_movement", "stock_balance", "stock_cursor"] {
-            to.execute_unprepared(&format!("DELETE FROM {table}")).await?;
-        }
-        to.execute_unprepared("UPDATE stock_store SET average = 0, fifo = 0, in_stock = 0, negative = 0").await?;
-        rows::run(to, "DELETE FROM stock_day WHERE day > ?", values![closed]).await?;
-        // Movements of closed days are booked to the first open day, so that day starts with their opposite.
-        let sums =
-            ["quantity", "average", "fifo", "sold", "revenue"].map(|column| format!("-{}", sum(column))).join(", ");
-        let text = format!(
-            "INSERT INTO stock_day SELECT store, ?, kind, item, about, {sums} FROM stock_day GROUP BY store, kind, item, about"
-        );
-        rows::run(to, &text, values![closed.succ_opt()]).await?;
-        let posted = "SELECT id FROM stock_document WHERE state = 'posted' ORDER BY day, id";
-        for id in rows::all::<i64>(to, posted, values![]).await? {
-            let document = documents::get(to, id).await?;
-            documents::posting::book(&change, &document, document.movements(), Cause::Rebuild).await?;
-        }
-        change.to.commit().await?;
-        self.post_receipts(Cause::Rebuild, false).await?;
-        let after = self.fingerprints().await?;
-        let gone = before.keys().filter(|key| !after.contains_key(*key)).count();
-        Ok((after.len(), gone + after.iter().filter(|(key, it)| before.get(*key) != Some(it)).count()))
-    }
-
-    async fn fingerprints(&self) -> Result<BTreeMap<(String, String), [i64; 3]>, DbErr> {
-        let text = "SELECT store, item, quantity, average, fifo FROM stock_balance WHERE quantity <> 0 OR average <> 0 OR fifo <> 0";
-        let all: Vec<(String, String, i64, i64, i64)> = rows::all(&self.database.reader, text, values![]).await?;
-        Ok(all
-            .into_iter()
-            .map(|(store, item, quantity, average, fifo)| ((store, item), [quantity, average, fifo]))
-            .collect())
     }
 }

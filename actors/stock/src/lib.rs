@@ -19,6 +19,7 @@ mod invoice;
 mod ledger;
 mod needs;
 mod pages;
+mod rebuild;
 mod reports;
 mod rows;
 pub mod sales;

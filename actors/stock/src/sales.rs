@@ -28,7 +28,7 @@ const REST: u32 = 40;
 const WATCH: Duration = Duration::from_millis(300);
 const REST_MAX: Duration = Duration::from_secs(60);
 /// Of one run; the next run goes on.
-const STEPS_MAX: usize = 10_000_000;
+pub(crate) const STEPS_MAX: usize = 10_000_000;
 /// A cursor's version before its till was looked at, or while it has more to post.
 pub(crate) const FRESH: i64 = -2;
 const BEHIND: i64 = -1;
@@ -62,15 +62,15 @@ struct Till {
 impl Stock {
     /// Posts all receipts that have arrived.
     pub async fn catch_up(&self) -> Result<(), DbErr> {
-        self.post_receipts(Cause::Receipts, false).await
+        self.post_receipts(false).await
     }
 
     /// The same in the background: it gives way while a backlog of receipts comes in.
     pub async fn follow(&self) -> Result<(), DbErr> {
-        self.post_receipts(Cause::Receipts, true).await
+        self.post_receipts(true).await
     }
 
-    pub(crate) async fn post_receipts(&self, cause: Cause, gives_way: bool) -> Result<(), DbErr> {
+    async fn post_receipts(&self, gives_way: bool) -> Result<(), DbErr> {
         let text = format!("SELECT DISTINCT store FROM ({CHANGED}) changed");
         let mut stores = VecDeque::from(rows::all::<String>(&self.database.reader, &text, values![]).await?);
         if !stores.is_empty() {
@@ -88,9 +88,9 @@ impl Stock {
             let (change, mut receipts) = (self.begin().await?, 0);
             for _ in 0..STEP_STORES {
                 let Some(store) = stores.pop_front_if(|_| receipts < STEP_RECEIPTS) else { break };
-                let (count, has_more) = post_store(&change, &store, cause).await?;
+                let (count, reached_ms) = post_store(&change, &store, Cause::Receipts).await?;
                 receipts += count;
-                stores.extend(has_more.then_some(store));
+                stores.extend(reached_ms.map(|_| store));
             }
             change.to.commit().await?;
         }
@@ -118,10 +118,10 @@ impl Stock {
     }
 }
 
-/// Returns how many receipts were read, and whether there are more.
-async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<(usize, bool), DbErr> {
+/// Returns how many receipts were read and, if there are more, up to which moment they are posted.
+pub(crate) async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<(usize, Option<i64>), DbErr> {
     let changed: Vec<Changed> = rows::all(&change.to, &format!("{CHANGED} AND t.store = ?"), values![store]).await?;
-    let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok((0, false)) };
+    let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok((0, None)) };
     let (limit, mut tills) = ((STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN), Vec::new());
     for till in changed {
         tills.push(read_till(&change.to, till, limit).await?);
@@ -158,7 +158,7 @@ async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<(usize
     let sources = booking.write(movements).await?;
     documents::posting::follow_sources(change, sources, cause).await?;
     bulk::write(&change.to, &CURSOR, cursors).await?;
-    Ok((count, has_more))
+    Ok((count, has_more.then_some(until_ms)))
 }
 
 async fn read_till(db: &impl ConnectionTrait, changed: Changed, limit: usize) -> Result<Till, DbErr> {

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use backoffice::ledger::TradeLedger;
+use chrono::{Days, TimeDelta};
+use domain::money::Money;
 use domain::stock::document::{Document, Kind, Line};
 use hq_node::node::HqNode;
 use link::apply::{Peer, PeerRole};
@@ -14,13 +16,13 @@ use migrations::bulk::{self, Shape};
 use migrations::{ServerMigrator, scratch};
 use sea_orm::Value;
 
-use crate::books::{Books, Moment, assert_same, document, pieces};
+use crate::books::{Books, Moment, assert_same, document, pieces, receipt};
 use crate::table::{Table, Times, median, memory_mb, ms, rate};
 use crate::{ledger, model, retail};
 
 /// Of 500 receipts, in each turn.
-const BATCHES: usize = 200;
-const TURNS: usize = 3;
+const BATCHES: usize = 120;
+const TURNS: usize = 5;
 const VISITS: usize = 30;
 const TOKEN: &str = "the-token-of-the-stock-bench";
 
@@ -31,6 +33,7 @@ pub(crate) async fn measure(table: &mut Table) {
         data if data.is_dir() => real_sales(table, &data).await,
         data => table.note(format!("no real sales in {}", data.display())),
     }
+    growth(table).await;
     intake(table).await;
     pages(table).await;
 }
@@ -97,6 +100,41 @@ async fn intake(table: &mut Table) {
         "{count} receipts of ten lines; turns: {}; all were posted {rest:.1} s later",
         ratios.join(", ")
     ));
+}
+
+/// One store with two tills, 300 items and a delivery every day.
+async fn growth(table: &mut Table) {
+    let mut took = Vec::new();
+    for days in [60, 600] {
+        let (folder, codes) = (tempfile::tempdir().expect("a folder"), || (0..300).map(|item| format!("{item:05}")));
+        let books = Books::open(folder.path(), start() + Days::new(days), codes()).await;
+        for day in 0..days {
+            let at = start() + Days::new(day);
+            books
+                .enter(Document {
+                    at: Some(at),
+                    ..delivery("S1", codes().skip(usize::try_from(day % 5).expect("small")).step_by(5))
+                })
+                .await;
+            let sale = |nth: u64| {
+                let lines = [0, 1, 2]
+                    .map(|line| (format!("{:05}", (nth * 7 + line * 101) % 300), pieces(1), Money::from_minor(100)));
+                let at = at + TimeDelta::minutes(i64::try_from(nth).expect("small"));
+                receipt(("S1", 1 + u32::from(nth % 2 == 1), day * 50 + nth / 2 + 1), at, false, &lines)
+            };
+            books.take(&(0..100).map(sale).collect::<Vec<_>>()).await;
+            books.stock.catch_up().await.expect("posted");
+        }
+        let began = Instant::now();
+        assert_eq!(books.stock.rebuild().await.expect("rebuilt").1, 0);
+        took.push(began.elapsed().as_secs_f64());
+    }
+    table.row(
+        "rebuild of 600 days",
+        format!("{:.1} s", took[1]),
+        format!("of 60 days: {:.2} s", took[0]),
+        took[1] / took[0],
+    );
 }
 
 async fn real_sales(table: &mut Table, data: &Path) {

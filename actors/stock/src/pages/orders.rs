@@ -8,7 +8,7 @@ use domain::stock::document::{Document, Kind as Of, Line};
 use web::forms::{Form, button};
 use web::report::{Rows, Table};
 use web::rights::Right;
-use web::sheet::Section;
+use web::sheet::{ROWS_SHOWN, Section};
 
 use super::listing::address_of;
 use super::visit::{Reply, Visit, address};
@@ -103,7 +103,8 @@ async fn table<'a, T>(
     item: fn(&T) -> &str,
     more: impl FnOnce(Rows<&'a T>) -> Rows<&'a T>,
 ) -> Result<Table, Error> {
-    let names = Names::of(visit.db(), all.iter().map(item).collect()).await?;
+    let shown = all.iter().take(if visit.wants_file() { all.len() } else { ROWS_SHOWN });
+    let names = Names::of(visit.db(), shown.map(item).collect()).await?;
     Ok(more(Rows::new(all).text("item", |it| item(it)).text("name", |it| names.get(item(it)))).table())
 }
 

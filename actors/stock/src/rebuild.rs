@@ -1,0 +1,70 @@
+//! Computes the ledger again from receipts and posted documents, in one transaction.
+
+use std::collections::BTreeMap;
+
+use sea_orm::{ConnectionTrait, DbErr};
+
+use crate::ledger::Cause;
+use crate::rows::{self, sum, values};
+use crate::sales::{STEPS_MAX, post_store};
+use crate::{Change, Error, Stock, documents};
+
+/// Posts a store's receipts until they are past `at_ms`. `reached_ms` is `None` once all are posted.
+async fn advance(change: &Change, store: &str, reached_ms: &mut Option<i64>, at_ms: i64) -> Result<(), DbErr> {
+    for _ in 0..STEPS_MAX {
+        if reached_ms.is_none_or(|reached_ms| reached_ms > at_ms) {
+            break;
+        }
+        *reached_ms = post_store(change, store, Cause::Rebuild).await?.1;
+    }
+    Ok(())
+}
+
+impl Stock {
+    /// Closed days stay. Returns how many balances there are, and how many of them differ from before.
+    pub async fn rebuild(&self) -> Result<(usize, usize), Error> {
+        self.catch_up().await?;
+        let before = self.fingerprints().await?;
+        let change = self.begin().await?;
+        let (to, closed) = (&change.to, change.closed.unwrap_or_default());
+        for table in ["stock_movement", "stock_balance", "stock_cursor"] {
+            to.execute_unprepared(&format!("DELETE FROM {table}")).await?;
+        }
+        to.execute_unprepared("UPDATE stock_store SET average = 0, fifo = 0, in_stock = 0, negative = 0").await?;
+        rows::run(to, "DELETE FROM stock_day WHERE day > ?", values![closed]).await?;
+        // Movements of closed days are booked to the first open day, so that day starts with their opposite.
+        let sums =
+            ["quantity", "average", "fifo", "sold", "revenue"].map(|column| format!("-{}", sum(column))).join(", ");
+        let text = format!(
+            "INSERT INTO stock_day SELECT store, ?, kind, item, about, {sums} FROM stock_day GROUP BY store, kind, item, about"
+        );
+        rows::run(to, &text, values![closed.succ_opt()]).await?;
+        // Documents and receipts go in together, in about the order of time. Either first would make all of the other late.
+        let stores = rows::all::<String>(to, "SELECT store FROM stock_store", values![]).await?;
+        let mut reached: BTreeMap<String, Option<i64>> =
+            stores.into_iter().map(|store| (store, Some(i64::MIN))).collect();
+        let posted = "SELECT id FROM stock_document WHERE state = 'posted' AND kind <> 'order' ORDER BY day, id";
+        for id in rows::all::<i64>(to, posted, values![]).await? {
+            let document = documents::get(to, id).await?;
+            let (store, at_ms) = (&document.store, document.at.unwrap_or_default().timestamp_millis());
+            advance(&change, store, reached.entry(store.clone()).or_default(), at_ms).await?;
+            documents::posting::book(&change, &document, document.movements(), Cause::Rebuild).await?;
+        }
+        for (store, reached_ms) in &mut reached {
+            advance(&change, store, reached_ms, i64::MAX).await?;
+        }
+        change.to.commit().await?;
+        let after = self.fingerprints().await?;
+        let gone = before.keys().filter(|key| !after.contains_key(*key)).count();
+        Ok((after.len(), gone + after.iter().filter(|(key, it)| before.get(*key) != Some(it)).count()))
+    }
+
+    async fn fingerprints(&self) -> Result<BTreeMap<(String, String), [i64; 3]>, DbErr> {
+        let text = "SELECT store, item, quantity, average, fifo FROM stock_balance WHERE quantity <> 0 OR average <> 0 OR fifo <> 0";
+        let all: Vec<(String, String, i64, i64, i64)> = rows::all(&self.database.reader, text, values![]).await?;
+        Ok(all
+            .into_iter()
+            .map(|(store, item, quantity, average, fifo)| ((store, item), [quantity, average, fifo]))
+            .collect())
+    }
+}
