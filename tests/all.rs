@@ -7,6 +7,7 @@ mod demo;
 mod effort;
 mod faultproxy;
 mod features;
+mod finding;
 mod licensing;
 mod outages;
 mod own_goods;

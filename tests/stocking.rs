@@ -1,6 +1,6 @@
 //! Stock and its cost: the ledger against a model, the scenarios through a chain, and the pages.
 
-mod books;
+pub(crate) mod books;
 mod costs;
 mod model;
 mod month;

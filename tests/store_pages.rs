@@ -141,7 +141,8 @@ fn every_page_of_a_store_asks_who_comes_and_what_they_may() {
             };
             let nobody = store.ask(method.clone(), &path, "").send().await.expect("an answer");
             let to = nobody.headers().get(LOCATION).map(|to| to.to_str().expect("text").to_owned());
-            assert!(to.unwrap_or_default().starts_with("/sign-in?next="), "{method} {path}");
+            let is_told = path.starts_with("/api/") && nobody.status() == StatusCode::UNAUTHORIZED;
+            assert!(is_told || to.unwrap_or_default().starts_with("/sign-in?next="), "{method} {path}");
             for (role, session) in &sessions {
                 let answer = store.ask(method.clone(), &path, session).send().await.expect("an answer");
                 assert_eq!(answer.status() != StatusCode::FORBIDDEN, role.may(right), "{method} {path} as {role}");

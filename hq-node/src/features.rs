@@ -36,6 +36,7 @@ use crate::tree::Ground;
 pub fn all() -> Vec<Feature<Ground>> {
     vec![
         Feature::after_links(trade).commands::<TradeCommand>(),
+        Feature::new(|host, _| receipts::grow(host, till::receipt_text::plain)),
         Feature::new(catalogue).commands::<CatalogueCommand>(),
         Feature::new(|host, ground: &Ground| promotions::grow(host, ground.published.clone()))
             .commands::<promotions::commands::Command>(),

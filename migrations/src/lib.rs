@@ -40,6 +40,7 @@ pub mod m20261225_user_stores;
 pub mod m20261225_voids;
 pub mod m20261226_offers;
 pub mod m20261226_promotions;
+pub mod m20261226_receipt_days;
 pub mod m20261226_stock;
 pub mod m20261226_tickets;
 pub mod months;
@@ -109,6 +110,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(m20261225_licence::Migration),
             Box::new(m20261226_promotions::Migration),
             Box::new(m20261226_stock::Migration),
+            Box::new(m20261226_receipt_days::Migration),
         ]
     }
 }

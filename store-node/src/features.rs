@@ -30,6 +30,7 @@ pub fn all() -> Vec<Feature<Ground>> {
         Feature::new(ticketing::server).section::<tickets::tree::Settings>("tickets"),
         Feature::after_links(scales),
         Feature::after_links(business_days),
+        Feature::new(|host, _| receipts::grow(host, till::receipt_text::plain)),
         Feature::new(|_, ground: &Ground| stock::grow_at_store(ground.above.clone())),
         // Its section is read by the line to the head office and by the exchange.
         Feature::new(|_, _| Ok(None)).section::<CatalogueSettings>("catalogue"),

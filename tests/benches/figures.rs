@@ -66,6 +66,8 @@ mod till_steps;
 #[path = "../sandbox/trade.rs"]
 #[allow(dead_code)]
 mod trade;
+#[path = "figures/visits.rs"]
+mod visits;
 
 /// Where the tests have them.
 mod catering {
@@ -80,7 +82,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 13] = [
+const NAMES: [&str; 14] = [
     "till",
     "ledger",
     "screen",
@@ -93,6 +95,7 @@ const NAMES: [&str; 13] = [
     "seats",
     "promotions",
     "stock",
+    "receipts",
     "cluster",
 ];
 /// How long to wait for a process, or for what is expected of it.
@@ -122,6 +125,7 @@ fn main() {
             "seats" => system.block_on(seats::measure(&mut table)),
             "promotions" => system.block_on(promoting::measure(&mut table)),
             "stock" => system.block_on(stocking::measure(&mut table)),
+            "receipts" => system.block_on(visits::receipts(&mut table)),
             _ => system.block_on(cluster::measure(&mut table)),
         }
     }

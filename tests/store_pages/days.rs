@@ -75,7 +75,9 @@ impl Store {
 pub(super) fn row<'a>(page: &'a str, begins: &str) -> Vec<&'a str> {
     let rows = page.split("<tr").map(|row| row.split("</tr>").next().unwrap_or_default());
     let mut cells = rows.map(|row| {
-        let parts = row.split("</t").filter_map(|cell| cell.rsplit_once('>').map(|(_, text)| text.trim()));
+        let parts = row
+            .split("</t")
+            .filter_map(|cell| cell.trim_end_matches("</a>").rsplit_once('>').map(|(_, text)| text.trim()));
         parts.filter(|text| !text.is_empty()).collect::<Vec<_>>()
     });
     cells.find(|cells| cells.join(" ").starts_with(begins)).unwrap_or_default()

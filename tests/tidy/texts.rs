@@ -121,7 +121,7 @@ fn shown_by(file: &Path) -> &'static str {
 #[test]
 fn every_mistake_has_a_text() {
     let (mut findings, of_kit) = (Vec::new(), known(KIT));
-    for feature in ["actors/dataserver", "actors/promotions", "actors/stock"] {
+    for feature in ["actors/dataserver", "actors/promotions", "actors/receipts", "actors/stock"] {
         let (mut files, own) = (Vec::new(), known(feature));
         sources_below(&root().join("actors/domain/src"), &mut files);
         files.retain(|file| shown_by(file) == feature);

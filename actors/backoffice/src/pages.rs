@@ -1,6 +1,7 @@
 //! Pages of the trade: those of the chain at the head office, and the business days of a store.
 
 pub mod days;
+mod drill;
 pub mod incidents;
 pub mod overview;
 pub mod query;

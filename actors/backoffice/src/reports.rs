@@ -3,6 +3,7 @@
 pub mod audit;
 pub mod cancelled;
 pub mod cash;
+pub mod compare;
 pub(crate) mod gaps;
 pub mod reconcile;
 pub mod returns;
@@ -10,6 +11,7 @@ mod rows;
 pub mod sales;
 pub mod shifts;
 pub mod voids;
+pub mod weekdays;
 
 use std::collections::BTreeMap;
 
@@ -127,6 +129,8 @@ pub fn all() -> &'static [Report] {
         voids::VOIDS_BY_CASHIER,
         audit::AUDIT,
         reconcile::RECONCILE,
+        compare::COMPARE,
+        weekdays::WEEKDAYS,
     ]
 }
 

@@ -104,6 +104,7 @@ views! {
 }
 
 pub(crate) fn pages(desk: Desk) -> Pages {
+    let routes = if matches!(desk, Desk::Here(_)) { routes } else { store_routes };
     Pages::new(&MENU, routes, desk)
 }
 
@@ -113,7 +114,11 @@ fn routes() -> Vec<Guarded> {
         // The others concern the whole chain.
         if [ViewStock, KeepStock].contains(&right) { route.for_stores() } else { route }
     };
-    VIEWS.iter().map(guarded).chain(phone::assets()).collect()
+    VIEWS.iter().map(guarded).chain(phone::assets().map(Guarded::for_stores)).collect()
+}
+
+fn store_routes() -> Vec<Guarded> {
+    routes().into_iter().filter(|route| route.is_for_stores).collect()
 }
 
 async fn serve(

@@ -11,7 +11,7 @@ use domain::validation::check_count;
 use domain::vat::VatRate;
 use messages::v1::exchange::StockDocument;
 use sea_orm::{DatabaseConnection, DbErr};
-use web::report::{Cell, Column, Rows, Table};
+use web::report::{Cell, Column, Rows, Table, percent};
 
 use crate::catalogue::{self, Names};
 use crate::rows::{self, sum, values};
@@ -59,13 +59,6 @@ pub(crate) fn in_stores(stores: Option<&[String]>) -> (String, Vec<sea_orm::Valu
         }
         None => ("store IN (SELECT store FROM stock_store)".to_owned(), Vec::new()),
     }
-}
-
-/// In per cent, with one decimal.
-pub(crate) fn percent(part: i64, of: i64) -> Option<Quantity> {
-    let tenths = (of > 0)
-        .then(|| (i128::from(part) * 2_000 + i128::from(of) * i128::from(part.signum())) / (2 * i128::from(of)))?;
-    i64::try_from(tenths * 100).ok().map(Quantity::from_thousandths)
 }
 
 impl Period<'_> {

@@ -104,7 +104,10 @@ impl Stock {
             let arrived = rows::one::<i64>(&self.database.reader, &text, values![]).await?;
             Ok::<_, DbErr>((Instant::now(), arrived.unwrap_or_default()))
         };
-        let Some(mut last) = last else { return count().await };
+        let (is_first, mut last) = (last.is_none(), if let Some(last) = last { last } else { count().await? });
+        if is_first {
+            sleep(WATCH).await;
+        }
         let rest_until = Instant::now() + (last.0.elapsed() * REST).min(REST_MAX);
         while last.0.elapsed() >= WATCH {
             let before = std::mem::replace(&mut last, count().await?);

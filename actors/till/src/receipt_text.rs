@@ -12,6 +12,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use devices::printer::PrintLine;
+use devices::printer::escpos::to_text;
 use domain::money::Money;
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
@@ -61,6 +62,12 @@ pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &Paper) -> Vec<
     let columns = usize::try_from(columns).expect("a paper has few columns");
     let slip = Slip { receipt, paper, words };
     marked(writing::write(&template, &slip, columns), &slip, columns)
+}
+
+/// The same as text, for a screen or an office printer. The last two are those of [`Paper`].
+pub fn plain(settings: &ReceiptText, shown: &Receipt, operator: String, copy: Option<u32>) -> Vec<String> {
+    let columns = usize::try_from(settings.columns.clamp(COLUMNS_MIN, COLUMNS_MAX)).expect("a paper has few columns");
+    to_text(&receipt(settings, shown, &Paper { copy, training: false, operator }), columns)
 }
 
 /// Name of the line that sells points for change.

@@ -119,6 +119,13 @@ impl Table {
     }
 }
 
+/// In per cent, with one decimal; `None` unless `of` is positive.
+pub fn percent(part: i64, of: i64) -> Option<Quantity> {
+    let tenths = (of > 0)
+        .then(|| (i128::from(part) * 2_000 + i128::from(of) * i128::from(part.signum())) / (2 * i128::from(of)))?;
+    i64::try_from(tenths * 100).ok().map(Quantity::from_thousandths)
+}
+
 fn number_of(cell: &Cell) -> i64 {
     match cell {
         Cell::Text(_) | Cell::Word(_) => 0,

@@ -125,7 +125,7 @@ macro_rules! locales {
 }
 
 /// Texts that all pages share.
-static KIT: LazyLock<Texts> = locales!("kit.ftl", "sheets.ftl");
+static KIT: LazyLock<Texts> = locales!("kit.ftl", "sheets.ftl", "words.ftl");
 
 /// The texts of a feature, and those of every page, in one language.
 #[derive(Clone, Copy)]

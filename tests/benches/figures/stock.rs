@@ -9,22 +9,19 @@ use backoffice::ledger::TradeLedger;
 use chrono::{Days, TimeDelta};
 use domain::money::Money;
 use domain::stock::document::{Document, Kind, Line};
-use hq_node::node::HqNode;
 use link::apply::{Peer, PeerRole};
 use link::chain::Place;
 use migrations::bulk::{self, Shape};
 use migrations::{ServerMigrator, scratch};
-use sea_orm::Value;
+use sea_orm::{ConnectionTrait, Value};
 
 use crate::books::{Books, Moment, assert_same, document, pieces, receipt};
-use crate::table::{Table, Times, median, memory_mb, ms, rate};
-use crate::{ledger, model, retail};
+use crate::table::{Table, median, rate};
+use crate::{ledger, model, retail, visits};
 
 /// Of 500 receipts, in each turn.
 const BATCHES: usize = 120;
 const TURNS: usize = 5;
-const VISITS: usize = 30;
-const TOKEN: &str = "the-token-of-the-stock-bench";
 
 pub(crate) async fn measure(table: &mut Table) {
     let shared = std::env::var_os("OPENSTORE_SHARED")
@@ -56,6 +53,9 @@ async fn take_backlog(keeps_stock: bool) -> (Duration, Duration) {
     let stock = books.stock.clone();
     if keeps_stock {
         books.enter(delivery("S1", codes())).await;
+    } else {
+        // Only the search for receipts needs it, and its cost counts here too.
+        books.database.writer.execute_unprepared("DROP INDEX receipt_day").await.expect("dropped");
     }
     // As the head office's chore, but without its pause.
     let follow = async move {
@@ -102,7 +102,7 @@ async fn intake(table: &mut Table) {
     ));
 }
 
-/// One store with two tills, 300 items and a delivery every day.
+/// One store with two tills and 300 items, which gets every day about what it sells.
 async fn growth(table: &mut Table) {
     let mut took = Vec::new();
     for days in [60, 600] {
@@ -110,12 +110,12 @@ async fn growth(table: &mut Table) {
         let books = Books::open(folder.path(), start() + Days::new(days), codes()).await;
         for day in 0..days {
             let at = start() + Days::new(day);
-            books
-                .enter(Document {
-                    at: Some(at),
-                    ..delivery("S1", codes().skip(usize::try_from(day % 5).expect("small")).step_by(5))
-                })
-                .await;
+            let mut delivery = Document {
+                at: Some(at),
+                ..delivery("S1", codes().skip(usize::try_from(day % 5).expect("small")).step_by(5))
+            };
+            delivery.lines.iter_mut().for_each(|line| line.quantity = pieces(5));
+            books.enter(delivery).await;
             let sale = |nth: u64| {
                 let lines = [0, 1, 2]
                     .map(|line| (format!("{:05}", (nth * 7 + line * 101) % 300), pieces(1), Money::from_minor(100)));
@@ -161,9 +161,9 @@ async fn real_sales(table: &mut Table, data: &Path) {
     let played = retail.play(&books).await;
     let expected = model::history(retail.events());
     assert_same(&books.history().await, &expected, "as it came");
-    let (began, memory) = (Instant::now(), memory_mb("VmRSS"));
+    let began = Instant::now();
     let (balances, differed) = books.stock.rebuild().await.expect("rebuilt");
-    let (rebuilt, memory) = (began.elapsed(), memory_mb("VmRSS") - memory);
+    let rebuilt = began.elapsed();
     assert_same(&books.history().await, &expected, "rebuilt");
 
     type Row = (String, String, i64, i64, i64, i64, String, chrono::NaiveDate, i64, i64, i64);
@@ -211,14 +211,12 @@ async fn real_sales(table: &mut Table, data: &Path) {
         "{receipts} receipts, {items} items, {stores} stores, {} movements: all equal the model",
         movements.len()
     ));
-    table.note(format!("{differed} of {balances} balances differed after the rebuild, which took {memory:.0} MB more"));
+    table.note(format!("{differed} of {balances} balances differed after the rebuild"));
 }
 
 async fn pages(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
-    let settings = serde_json::json!({ "data": folder.path(), "listen": "127.0.0.1:0", "database": scratch::address(folder.path(), "hq").await,
-        "machines": [{ "machine": "bench", "token": TOKEN, "role": "hq_admin" }] });
-    let hq = HqNode::start(serde_json::from_value(settings).expect("settings")).await.expect("it starts");
+    let hq = visits::office(folder.path()).await;
     let codes = |count: usize| (0..count).map(|item| format!("{item:06}"));
     let books = Books::on(hq.database().clone(), start(), codes(100_000)).await;
     let began = Instant::now();
@@ -230,8 +228,7 @@ async fn pages(table: &mut Table) {
     for store in 1..1_000 {
         books.enter(delivery(&format!("S{store}"), codes(1_000))).await;
     }
-    let (client, list) =
-        (reqwest::Client::new(), "SELECT item, quantity, average FROM stock_balance WHERE store = 'S0' ORDER BY item");
+    let list = "SELECT item, quantity, average FROM stock_balance WHERE store = 'S0' ORDER BY item";
     let of_item = "SELECT store, quantity, average FROM stock_balance WHERE item = '000500' AND store IN (SELECT store FROM stock_store)";
     let search = "SELECT code, CAST(0 AS BIGINT), CAST(0 AS BIGINT) FROM stock_item WHERE search LIKE '%99999%'";
     let first = format!("{list} LIMIT 200");
@@ -246,24 +243,7 @@ async fn pages(table: &mut Table) {
         ("  what to order", "/stock/orders?store=S0", list),
         ("  its warnings", "/stock/warnings?store=S0", list),
     ] {
-        let (mut page, mut query) = (Times::default(), Times::default());
-        for _ in 0..VISITS {
-            let began = Instant::now();
-            let answer =
-                client.get(format!("{}{path}", hq.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
-            assert!(answer.error_for_status().expect("a page").bytes().await.expect("its body").len() > 1_000);
-            page.add(began.elapsed());
-            let began = Instant::now();
-            assert!(!books.rows::<(String, i64, i64)>(bare).await.is_empty());
-            query.add(began.elapsed());
-        }
-        let shown = format!("{:.1} ms, longest {:.1}", ms(page.median()), ms(page.per_mille(1_000)));
-        table.row(
-            what,
-            shown,
-            format!("the bare query: {:.1} ms", ms(query.median())),
-            ms(page.median()) / ms(query.median()),
-        );
+        visits::measure(table, &hq, what, path, bare).await;
     }
     hq.shutdown().await;
 }

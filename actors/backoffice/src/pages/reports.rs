@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use actix_web::web::{Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
-use chrono::NaiveDate;
+use chrono::{Datelike, Days, NaiveDate};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::report::{Cell as ReportCell, Column as ReportColumn, FILES, Table as Made};
@@ -14,9 +14,9 @@ use web::sheet::seen_at;
 use web::table::{Cell, Column, Table};
 use web::texts::Words;
 
-use super::Trade;
 use super::query::{self, last_days, link, refused_in};
-use crate::reports::{self, Arguments, Report};
+use super::{Trade, drill};
+use crate::reports::{self, Arguments, Report, compare};
 
 pub const PATH: &str = "/reports";
 /// Exports are not limited.
@@ -39,6 +39,10 @@ pub struct Body<'a> {
     pub table: Table,
     pub cut_at: Option<usize>,
     pub files: Vec<(&'static str, String)>,
+    /// Usual periods, one click away.
+    pub periods: Vec<Choice>,
+    /// The address of the period's receipts.
+    pub receipts: String,
     pub switch_of: String,
     pub switch: Vec<Choice>,
     pub takes: Vec<Taken>,
@@ -60,6 +64,8 @@ pub struct Choice {
 pub struct Taken {
     name: &'static str,
     title: String,
+    /// The label of choosing nothing, if that is possible.
+    all: Option<String>,
     /// Each option's value and label, and whether it is selected.
     values: Vec<(&'static str, String, bool)>,
 }
@@ -76,7 +82,18 @@ impl<'a> Body<'a> {
         let asked_for = |code: &str| arguments.store.as_deref() == Some(code);
         let now = page.now.borrow().clone();
         let stores = now.stores.iter().filter(|store| page.visitor.stores.has(&store.code));
-        let exports = format!("{path}/export");
+        let (exports, today) = (format!("{path}/export"), page.clock.now().date_naive());
+        let periods = [
+            ("period-today", 0, 0),
+            ("period-yesterday", 1, 1),
+            ("period-week", 6, 0),
+            ("period-month", today.day0(), 0),
+        ];
+        let period = |(key, first, last): (&str, u32, u32)| {
+            let [from, to] = [first, last].map(|days| today.checked_sub_days(Days::new(days.into())));
+            let href = link(path, &Arguments { from, to, ..arguments.clone() }, None);
+            Choice { label: page.say(key), href, here: (from, to) == (arguments.from, arguments.to) }
+        };
         Body {
             words: &page.words,
             path,
@@ -85,6 +102,8 @@ impl<'a> Body<'a> {
             table,
             cut_at: (made.rows.len() > ROWS_SHOWN).then_some(ROWS_SHOWN),
             files: FILES.map(|(label, format)| (label, link(&exports, arguments, Some(format)))).to_vec(),
+            periods: periods.map(period).into(),
+            receipts: drill::receipts(arguments, Vec::new()),
             switch_of: String::new(),
             switch: Vec::new(),
             takes: Vec::new(),
@@ -193,22 +212,39 @@ pub async fn page(
         here: each.name == report.name,
     };
     let (title, path) = (title(words, report.name), path(report.name));
-    let table = table(words, title.clone(), "report-empty", &made, |_| None);
+    let mut table = table(words, title.clone(), "report-empty", &made, |_| None);
+    drill::link_rows(&mut table, report.name, &made, &arguments);
+    let mut takes: Vec<Taken> = report.takes.iter().map(|taken| taken_by(words, *taken, &arguments)).collect();
+    if !report.by.is_empty() {
+        let values =
+            report.by.iter().map(|by| (*by, words.say(&format!("by-{by}")), arguments.by.as_deref() == Some(by)));
+        takes.insert(0, Taken { name: "by", title: words.say("sales-by"), all: None, values: values.collect() });
+    }
     let body = Body {
         switch_of: words.say("reports-menu"),
         switch: shown_here().map(choice).collect(),
-        takes: report.takes.iter().map(|taken| taken_by(words, *taken, &arguments)).collect(),
-        note: words.say("report-note"),
+        takes,
+        note: compared_with(words, report, &arguments).unwrap_or_else(|| words.say("report-note")),
         refusal,
         ..Body::new(&page, &path, &arguments, &made, table)
     };
     body.answer(&page, &title, PATH)
 }
 
+/// Names the earlier period of a comparison.
+fn compared_with(words: &Words, report: &Report, arguments: &Arguments) -> Option<String> {
+    let distance = compare::distance(arguments).filter(|_| report.name == compare::COMPARE.name)?;
+    let [from, to] =
+        [arguments.from?, arguments.to?].map(|day| day.checked_sub_signed(distance).map(|day| words.day(day)));
+    Some(words.with("compare-note", [("from", from?.into()), ("to", to?.into())]))
+}
+
 fn taken_by(words: &Words, taken: reports::Choice, arguments: &Arguments) -> Taken {
     let chosen = arguments.chosen(taken.name);
     let values = taken.values.iter().map(|value| (*value, words.word(value), chosen == Some(value)));
-    Taken { name: taken.name, title: ReportColumn::text(taken.name).title(words), values: values.collect() }
+    let all =
+        words.find(&format!("without-{}", taken.name.replace('_', "-"))).or_else(|| Some(words.say("report-all")));
+    Taken { name: taken.name, all, title: ReportColumn::text(taken.name).title(words), values: values.collect() }
 }
 
 /// Serves both downloads and `/api`.

@@ -16,9 +16,9 @@ use web::rights::ViewSales;
 use web::table::Cell;
 use web::texts::{Language, Words};
 
-use super::Trade;
 use super::query::{self, last_days, link, refused_in};
 use super::reports::{Body, Choice, table};
+use super::{Trade, drill};
 use crate::reports::Arguments;
 use crate::reports::gaps::with_gaps;
 use crate::reports::sales::{SALES, names, newest_day};
@@ -68,7 +68,8 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
         href: link(PATH, &Arguments { by: Some((*each).to_owned()), ..arguments.clone() }, None),
         here: **each == by,
     };
-    let table = table(words, caption, "sales-empty", &made, key);
+    let mut table = table(words, caption, "sales-empty", &made, key);
+    drill::link_rows(&mut table, SALES.name, &made, &arguments);
     let body = Body {
         switch_of: words.say("sales-by"),
         switch: SALES.by.iter().map(choice).collect(),

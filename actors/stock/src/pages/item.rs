@@ -204,6 +204,9 @@ async fn recipe(visit: &Visit, item: &str) -> Result<Section, Error> {
 pub(super) async fn act(visit: &Visit) -> Answer {
     let (stores, item) = (visit.stores().await?, visit.given("item"));
     let store = visit.store(&stores)?;
+    if !["terms", "recipe"].contains(&visit.action()) {
+        return Err(Error::Unknown);
+    }
     if (visit.action() != "terms" || store.is_empty()) && !visit.visitor.may(Right::ManageStock) {
         return Ok(Reply::NotYours);
     }

@@ -15,13 +15,13 @@ use messages::v1::promotions::{GROUPS_KEY, PRICES, PROMOTIONS};
 use serde_json::json;
 use sheets::cell;
 use web::forms::{Form, Kind, button, choice};
-use web::report::Rows;
+use web::report::{Rows, percent};
 use web::sheet::Section;
 
 use super::list::unit_cost;
 use super::visit::{Reply, Visit, typed};
 use super::{Answer, MARGINS, label};
-use crate::reports::{in_stores, percent};
+use crate::reports::in_stores;
 use crate::rows::{self, sum};
 use crate::{Error, catalogue, setup};
 

@@ -5,6 +5,7 @@ use askama::Template;
 use domain::mistake;
 use domain::validation::check_count;
 use serde_json::json;
+use web::rights::Right;
 use web::routes::{Guarded, get};
 use web::texts::Words;
 
@@ -24,7 +25,7 @@ const SUGGESTED: usize = 20;
 pub(super) fn assets() -> [Guarded; 5] {
     macro_rules! asset {
         ($name:literal, $kind:literal) => {
-            get(concat!("/stock/", $name), None, |route| {
+            get(concat!("/stock/", $name), Some(Right::KeepStock), |route| {
                 let text = || include_str!(concat!("../../assets/", $name));
                 route.to(move || async move {
                     HttpResponse::Ok().content_type(concat!($kind, "; charset=utf-8")).body(text())

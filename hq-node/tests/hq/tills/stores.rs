@@ -84,6 +84,8 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /stores
         GET /live/stores
         GET /incidents
+        GET /receipts
+        GET /receipts/{store}/{till}/{sequence}
         GET /catalogue/export
         GET /catalogue
         GET /catalogue/items/{code:.+}
@@ -101,6 +103,29 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /api/v1/till-settings
         GET /api/v1/till-settings/{section}
         GET /api/v1/till-settings/{section}/{store}
+        GET /stock
+        GET /stock/item
+        POST /stock/item
+        GET /stock/documents
+        POST /stock/documents
+        GET /stock/document
+        POST /stock/document
+        POST /stock/document/file
+        GET /stock/orders
+        POST /stock/orders
+        GET /stock/warnings
+        GET /stock/suppliers
+        GET /stock/reports
+        GET /stock/periods
+        GET /stock/scan
+        GET /stock/scan/items
+        POST /api/v1/stock/scans
+        POST /api/v1/stock/documents
+        GET /stock/scan.js
+        GET /stock/bars.js
+        GET /stock/offline.js
+        GET /stock/lines.js
+        GET /stock/scan.css
     "#]]
     .assert_eq(&open);
     let (_, page) = answer(office.browser.get(office.node.pages_url() + "/catalogue").bearer_auth(NORTH_TOKEN)).await;

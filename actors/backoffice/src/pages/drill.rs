@@ -1,0 +1,64 @@
+//! Links from the rows of a report to the receipts that they sum up.
+
+use web::address::escaped;
+use web::report::Table as Made;
+use web::table::Table;
+
+use crate::reports::Arguments;
+
+const RECEIPTS: &str = "/receipts";
+/// Columns that narrow down receipts, and the search's name for each.
+const KEYS: [(&str, &str); 9] = [
+    ("day", "from"),
+    ("day", "to"),
+    ("store", "store"),
+    ("till", "till"),
+    ("shift", "shift"),
+    ("hour", "hour"),
+    ("operator", "cashier"),
+    ("product", "item"),
+    ("tender", "tender"),
+];
+/// The first of these columns that a report has carries the link.
+const LINKED: [&str; 7] = ["number", "receipt", "receipts", "lines", "net", "shift", "hour"];
+
+/// The receipts of the report's days and store. Of two values of a name the first counts.
+pub(super) fn receipts(arguments: &Arguments, mut pairs: Vec<(&str, String)>) -> String {
+    let period =
+        [("from", arguments.from), ("to", arguments.to)].map(|(name, day)| (name, day.map(|day| day.to_string())));
+    for (name, value) in period.into_iter().chain([("store", arguments.store.clone())]) {
+        let is_open = pairs.iter().all(|(known, _)| *known != name);
+        pairs.extend(value.filter(|_| is_open).map(|value| (name, value)));
+    }
+    let pairs: Vec<_> = pairs.iter().map(|(name, value)| format!("{name}={}", escaped(value))).collect();
+    format!("{RECEIPTS}?{}", pairs.join("&"))
+}
+
+pub(super) fn link_rows(table: &mut Table, report: &str, made: &Made, arguments: &Arguments) {
+    let Some((name, linked)) = LINKED.into_iter().find_map(|name| Some((name, made.column(name)?))) else { return };
+    for (drawn, row) in table.rows.iter_mut().zip(&made.rows) {
+        let cell = |name: &str| made.column(name).map(|column| row[column].to_string());
+        let one = |parts: &[&str]| {
+            format!("{RECEIPTS}/{}", parts.iter().map(|part| escaped(part)).collect::<Vec<_>>().join("/"))
+        };
+        drawn[linked].link = match name {
+            "number" => ["store", "till", "number"]
+                .map(cell)
+                .into_iter()
+                .collect::<Option<Vec<_>>>()
+                .map(|it| one(&[&it[0], &it[1], &it[2]])),
+            "receipt" => cell(name).filter(|it| it.contains('/')).map(|it| one(&it.split('/').collect::<Vec<_>>())),
+            _ => {
+                let mut pairs: Vec<_> =
+                    KEYS.into_iter().filter_map(|(column, name)| Some((name, cell(column)?))).collect();
+                // Grouped by till, the key is "S1/2".
+                if let Some((store, till)) = cell("till").as_ref().and_then(|it| it.split_once('/')) {
+                    pairs = vec![("store", store.to_owned()), ("till", till.to_owned())];
+                }
+                pairs.extend(cell("vat").filter(|_| made.column("vat") == Some(0)).map(|rate| ("vat", rate)));
+                pairs.push(("kind", if report.starts_with("voids") { "with_voids" } else { "closed" }.to_owned()));
+                Some(receipts(arguments, pairs))
+            }
+        };
+    }
+}

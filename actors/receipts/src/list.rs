@@ -1,0 +1,212 @@
+//! The search page: its form, what the form means, and the list of what was found.
+
+use std::collections::BTreeSet;
+
+use actix_web::HttpResponse;
+use actix_web::web::Query;
+use chrono::{Days, NaiveDate, NaiveTime, TimeDelta};
+use domain::item::{Item, search_form};
+use domain::tender::TenderKind;
+use domain::validation::Mistake;
+use domain::{mistake, require};
+use link::datasets::read::{by_keys, scan};
+use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
+use messages::v1::receipt::Receipt;
+use migrations::entity::receipt::{Column, Entity};
+use migrations::entity::till_state;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use sheets::cell::{self, DateOrder};
+use sheets::{Decimals, excerpt};
+use web::address::escaped;
+use web::forms::{Field, Filled, Form, Kind, choice, text};
+use web::refusal::Refusal;
+use web::report::{Rows, Table, export};
+use web::sheet::{Section, Sheet, Told, seen_at};
+
+use crate::search::{Found, Goods, KINDS, Position, Wanted, search};
+use crate::{PATH, Reader, Staff, address, label, number};
+
+/// Without a first day.
+const DAYS_SEARCHED: Days = Days::new(30);
+/// People remember a time only roughly.
+const AROUND: TimeDelta = TimeDelta::minutes(5);
+/// Goods that the list names of each receipt.
+const NAMED_MAX: usize = 3;
+/// Fields that are shown only when they are in use, as after a link from a report.
+const RARE: [&str; 3] = ["shift", "hour", "vat"];
+
+fn given<T>(query: &Filled, name: &str, read: impl FnOnce(&str) -> Result<T, Mistake>) -> Result<Option<T>, Mistake> {
+    let typed = Some(text(query, name)).filter(|text| !text.is_empty());
+    typed.map(|text| read(text).map_err(|mistake| mistake.within(name, "."))).transpose()
+}
+
+fn times(text: &str) -> Result<(NaiveTime, NaiveTime), Mistake> {
+    let time = |part: &str| NaiveTime::parse_from_str(&part.trim().replace('.', ":"), "%H:%M").ok();
+    let range = match text.split_once(['-', '–']) {
+        Some((from, to)) => time(from).zip(time(to)),
+        None => time(text).map(|at| (at - AROUND, at + AROUND)),
+    };
+    range
+        .map(|(from, to)| (from, to + TimeDelta::seconds(59)))
+        .ok_or_else(|| mistake!("", "bad-time", given = excerpt(text)))
+}
+
+/// What needs no database. A business day may be ahead of this server's calendar.
+fn read(query: &Filled, today: NaiveDate) -> Result<(Wanted, Position), Mistake> {
+    let day = |name| given(query, name, |text| cell::date(text, DateOrder::Unknown));
+    let whole = |name, max| given(query, name, |text| cell::whole(text, max));
+    let to = day("to")?.or(today.succ_opt()).unwrap_or(today);
+    let from = day("from")?.or(to.min(today).checked_sub_days(DAYS_SEARCHED)).unwrap_or(to);
+    require!(from <= to, "from", "bad-days");
+    let hour = whole("hour", 23)?.and_then(|hour| NaiveTime::from_hms_opt(hour, 0, 0));
+    let wanted = Wanted {
+        from,
+        till: whole("till", u32::MAX)?,
+        shift: whole("shift", u32::MAX)?,
+        times: given(query, "time", times)?.or(hour.map(|hour| (hour, hour + TimeDelta::seconds(3_599)))),
+        kind: KINDS.into_iter().find(|kind| *kind == text(query, "kind")).unwrap_or_default(),
+        total: given(query, "total", |text| cell::money(text, Decimals::Unknown))?.map(|total| total.abs()),
+        card: given(query, "card", |text| Ok(text.trim_start_matches(['*', ' ']).to_owned()))?,
+        customer: given(query, "customer", |text| Ok(text.to_owned()))?,
+        tender: TenderKind::ALL.iter().copied().find(|kind| kind.name() == text(query, "tender")),
+        vat: given(query, "vat", |text| text.parse().or_else(|_| cell::vat(text)))?,
+        ..Wanted::default()
+    };
+    let before_ms = text(query, "before").parse().unwrap_or(i64::MAX);
+    Ok((wanted, Position { day: day("day")?.unwrap_or(to).min(to), before_ms }))
+}
+
+/// Looks up the store, the cashier and the item.
+async fn complete(page: &Reader, query: &Filled, wanted: &mut Wanted) -> Result<(), DbErr> {
+    let [store, cashier, item] =
+        ["store", "cashier", "item"].map(|name| Some(text(query, name)).filter(|it| !it.is_empty()));
+    wanted.stores = store
+        .map(|store| vec![store])
+        .or(page.visitor.stores.only())
+        .map(|it| it.into_iter().map(str::to_owned).collect());
+    if let Some(cashier) = cashier {
+        let (mut numbers, name) = (BTreeSet::from([cashier.to_owned()]), search_form(cashier));
+        let add =
+            |number, operator: Operator| numbers.extend(search_form(&operator.name).contains(&name).then_some(number));
+        if !cashier.bytes().all(|letter| letter.is_ascii_digit()) {
+            scan(&page.reader, OPERATORS, add).await?;
+        }
+        wanted.cashiers = Some(numbers);
+    }
+    if let Some(item) = item {
+        let is_code = !by_keys::<Item>(&page.reader, ITEMS, [item]).await?.is_empty();
+        wanted.goods = Some(if is_code { Goods::Code(item.to_owned()) } else { Goods::Text(search_form(item)) });
+    }
+    Ok(())
+}
+
+/// The address of the receipt with this number or uid, if the visitor may see it.
+async fn by_number(page: &Reader, asked: &str) -> Result<Option<String>, DbErr> {
+    let numbered = asked.split_once('/').and_then(|(store, rest)| {
+        let (till, sequence) = rest.split_once(['-', '/'])?;
+        let [till, sequence] = [till, sequence].map(|part| part.trim().parse::<i64>().ok());
+        Some(
+            Entity::find()
+                .filter(Column::Store.eq(store.trim()))
+                .filter(Column::Till.eq(till?))
+                .filter(Column::Sequence.eq(sequence?)),
+        )
+    });
+    let by_uid = || asked.parse::<uuid::Uuid>().ok().map(|uid| Entity::find().filter(Column::Uid.eq(uid)));
+    let Some(query) = numbered.or_else(by_uid) else { return Ok(None) };
+    let row = query.one(&page.reader).await?.filter(|row| page.visitor.stores.has(&row.store));
+    Ok(row.map(|row| address(&row.store, row.till, row.sequence)))
+}
+
+async fn filter(page: &Reader, query: &Filled, from: Option<NaiveDate>) -> Result<Form, DbErr> {
+    let words = &page.words;
+    let field = |name: &str, kind| {
+        let field = Field::new(name, label(words, name), kind).optional().with(text(query, name));
+        words.find(&format!("help-{name}")).into_iter().fold(field, Field::help)
+    };
+    let among =
+        |none: &str, choices: Vec<_>| Kind::Choice([choice("", words.say(none))].into_iter().chain(choices).collect());
+    let stores = till_state::Entity::find().select_only().column(till_state::Column::Store).distinct();
+    let mut stores: Vec<String> = stores.order_by_asc(till_state::Column::Store).into_tuple().all(&page.reader).await?;
+    stores.retain(|store| page.visitor.stores.has(store));
+    let first = field("from", Kind::Day).heading(words.say("find"));
+    let mut fields =
+        vec![from.into_iter().fold(first, |first, day| first.with(day.to_string())), field("to", Kind::Day)];
+    fields.extend(["time", "item", "total", "cashier"].map(|name| field(name, Kind::Text)));
+    fields.extend(
+        (stores.len() > 1)
+            .then(|| field("store", among("all-stores", stores.iter().map(|it| choice(it, it)).collect()))),
+    );
+    fields.push(field("till", Kind::Whole));
+    fields.push(field("kind", among("any", KINDS.map(|kind| choice(kind, words.word(kind))).into())));
+    fields.push(field(
+        "tender",
+        among("any", TenderKind::ALL.iter().map(|it| choice(it.name(), words.word(it.name()))).collect()),
+    ));
+    fields.extend(["card", "customer", "number"].map(|name| field(name, Kind::Text)));
+    fields.extend(RARE.into_iter().filter(|name| !text(query, name).is_empty()).map(|name| field(name, Kind::Text)));
+    Ok(Form::get(PATH, fields, words.say("find")))
+}
+
+async fn table(page: &Reader, receipts: &[(String, Receipt)]) -> Result<Table, DbErr> {
+    let (words, staff) =
+        (&page.words, Staff::of(&page.reader, receipts.iter().map(|it| it.1.operator.0.as_str())).await?);
+    let goods = |receipt: &Receipt| {
+        let names: Vec<&str> =
+            receipt.lines.iter().filter(|line| !line.voided).map(|line| line.name.as_str()).collect();
+        let more = names.len().checked_sub(NAMED_MAX).filter(|more| *more > 0).map(|more| format!(" +{more}"));
+        names[..names.len().min(NAMED_MAX)].join(", ") + &more.unwrap_or_default()
+    };
+    let rows = Rows::new(receipts).text("number", |(_, it)| number(it.store.as_str(), it.till.0, it.sequence));
+    let rows =
+        rows.text("at", |(_, it)| words.time(it.at.timestamp_millis(), *it.at.offset())).word("kind", |it| &it.0);
+    let rows = rows.money("total", |it| it.1.total.minor()).text("cashier", |it| staff.called(&it.1.operator.0));
+    Ok(rows.text("items", |it| goods(&it.1)).table())
+}
+
+pub(crate) async fn page(page: Reader, Query(mut query): Query<Filled>) -> Result<HttpResponse, Refusal> {
+    // PostgreSQL takes no text with a zero in it.
+    query.iter_mut().for_each(|(_, value)| value.retain(|letter| letter != '\0'));
+    let (words, [store, asked, format]) = (&page.words, ["store", "number", "format"].map(|name| text(&query, name)));
+    if !store.is_empty() {
+        page.visitor.require_store(store)?;
+    }
+    let mut wanted = read(&query, page.clock.now().date_naive());
+    if !asked.is_empty() {
+        match by_number(&page, asked).await.map_err(Refusal::failed)? {
+            Some(address) => return Ok(seen_at(&address)),
+            None => wanted = Err(mistake!("number", "bad-receipt", given = excerpt(asked))),
+        }
+    }
+    let mut form = Section::new(words.say("menu-receipts"));
+    form.filter = Some(filter(&page, &query, wanted.as_ref().ok().map(|it| it.0.from)).await.map_err(Refusal::failed)?);
+    let sheet = match wanted {
+        Ok((mut wanted, start)) => {
+            complete(&page, &query, &mut wanted).await.map_err(Refusal::failed)?;
+            let Found { receipts, next } = search(&page.reader, &wanted, start).await.map_err(Refusal::failed)?;
+            let table = table(&page, &receipts).await.map_err(Refusal::failed)?;
+            if !format.is_empty() {
+                return export::answer_beside("receipts", format.to_owned(), table).await;
+            }
+            let link = |row: usize| receipts.get(row).map(|(_, it)| address(it.store.as_str(), it.till.0, it.sequence));
+            let mut found =
+                Section::new(words.say("found")).table_of(words, &table, usize::MAX, &words.say("found-none"), link);
+            if let Some(Position { day, before_ms }) = next {
+                let kept = query
+                    .iter()
+                    .filter(|(name, value)| !value.is_empty() && !["day", "before"].contains(&name.as_str()));
+                let kept: String = kept.map(|(name, value)| format!("&{}={}", escaped(name), escaped(value))).collect();
+                found.note = words.with("searched-until", [("day", words.day(day).into())]);
+                found.links.push((words.say("search-on"), format!("{PATH}?day={day}&before={before_ms}{kept}")));
+            }
+            Sheet { sections: vec![form, found], ..Sheet::default() }
+        }
+        Err(mistake) => {
+            let why =
+                [("field", label(words, &mistake.field).into()), ("why", web::forms::explain(words, &mistake).into())];
+            let told = Told::refused(Refusal::bad_request(words.with("form-field", why)), Filled::new());
+            Sheet { told, sections: vec![form], ..Sheet::default() }
+        }
+    };
+    page.draw_sheet(&words.say("menu-receipts"), PATH, &sheet)
+}

@@ -1,0 +1,206 @@
+//! Goes back through receipts, day by day and a window of time at once. Only day, store and time have an index; what is
+//! inside a receipt is found by reading it.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use chrono::{NaiveDate, NaiveTime, Timelike};
+use domain::item::search_form;
+use domain::money::Money;
+use domain::tender::TenderKind;
+use domain::vat::VatRate;
+use memchr::memmem;
+use messages::codec::from_body;
+use messages::v1::receipt::{Receipt, ReceiptLine};
+use migrations::entity::receipt::{Column, Entity};
+use migrations::entity::{sales_customer, sales_item};
+use sea_orm::sea_query::{Expr, SelectStatement};
+use sea_orm::{
+    ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
+};
+
+/// A page has this many, and more if they have the same moment as the last.
+const FOUND_ENOUGH: usize = 50;
+/// Receipts of a window. The first is small, since an open search is content with it.
+const WINDOWS: RangeInclusive<u64> = 60..=2_000;
+/// Of one request.
+const SEARCHED_MAX: u64 = 20_000;
+const WINDOWS_MAX: usize = 100;
+
+pub(crate) const KINDS: [&str; 7] = ["closed", "sale", "return", "cancelled", "parked", "with_voids", "with_discounts"];
+
+#[derive(Clone, Debug)]
+pub(crate) enum Goods {
+    /// Of an item in the catalogue.
+    Code(String),
+    /// A code, or words that a name has.
+    Text(String),
+}
+
+/// Everything that is given must hold.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Wanted {
+    pub(crate) from: NaiveDate,
+    /// `None`: all.
+    pub(crate) stores: Option<Vec<String>>,
+    pub(crate) till: Option<u32>,
+    pub(crate) shift: Option<u32>,
+    /// By the till's clock, both included. An end before the start is on the next day.
+    pub(crate) times: Option<(NaiveTime, NaiveTime)>,
+    /// One of [`KINDS`], or empty.
+    pub(crate) kind: &'static str,
+    pub(crate) total: Option<Money>,
+    pub(crate) cashiers: Option<BTreeSet<String>>,
+    pub(crate) goods: Option<Goods>,
+    /// The end of a bank card's number.
+    pub(crate) card: Option<String>,
+    pub(crate) customer: Option<String>,
+    pub(crate) tender: Option<TenderKind>,
+    pub(crate) vat: Option<VatRate>,
+}
+
+/// Where a search starts: at the receipts of `day` that are before `before_ms`.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Position {
+    pub(crate) day: NaiveDate,
+    pub(crate) before_ms: i64,
+}
+
+pub(crate) struct Found {
+    /// Each with its stored kind, newest first.
+    pub(crate) receipts: Vec<(String, Receipt)>,
+    /// `None` if all days were searched.
+    pub(crate) next: Option<Position>,
+}
+
+impl Wanted {
+    /// What the index answers. The sums of the day say which stores sold the item or served the customer.
+    fn on(&self, day: NaiveDate) -> Condition {
+        let is_summed = matches!(self.kind, "closed" | "sale" | "return");
+        let sold = |code: &String| {
+            let rows = sales_item::Entity::find().select_only().column(sales_item::Column::Store);
+            rows.filter(sales_item::Column::BusinessDay.eq(day)).filter(sales_item::Column::Code.eq(code)).into_query()
+        };
+        let served = |number: &String| {
+            let rows = sales_customer::Entity::find().select_only().column(sales_customer::Column::Store);
+            rows.filter(sales_customer::Column::BusinessDay.eq(day))
+                .filter(sales_customer::Column::Number.eq(number))
+                .into_query()
+        };
+        let among =
+            |stores: Option<SelectStatement>| stores.filter(|_| is_summed).map(|it| Column::Store.in_subquery(it));
+        let code = if let Some(Goods::Code(code)) = &self.goods { Some(code) } else { None };
+        Condition::all()
+            .add(Column::BusinessDay.eq(day))
+            .add_option(self.stores.clone().map(|stores| Column::Store.is_in(stores)))
+            .add_option(among(code.filter(|_| self.stores.is_none()).map(sold)))
+            .add_option(among(self.customer.as_ref().map(served)))
+    }
+
+    /// What the other columns answer. The "+ 0" keeps planners on the index of days.
+    fn columns(&self) -> Condition {
+        let equals =
+            |column: &str, number: Option<i64>| number.map(|number| Expr::cust(format!("{column} + 0 = {number}")));
+        let hours = self.times.map(|(from, to)| {
+            let (after, before) = (Column::Hour.gte(i64::from(from.hour())), Column::Hour.lte(i64::from(to.hour())));
+            if from <= to { Condition::all() } else { Condition::any() }.add(after).add(before)
+        });
+        let kinds: &[&str] = match self.kind {
+            "closed" => &["sale", "return"],
+            "sale" | "return" | "cancelled" | "parked" => std::slice::from_ref(&self.kind),
+            _ => &[],
+        };
+        Condition::all()
+            .add_option(equals("till", self.till.map(i64::from)))
+            .add_option(equals("shift", self.shift.map(i64::from)))
+            .add_option(equals("total", self.total.map(Money::minor)))
+            .add_option(hours)
+            .add_option((!kinds.is_empty()).then(|| Column::Kind.is_in(kinds.to_vec())))
+    }
+
+    /// Texts are stored as they are, so a body without them need not be decoded.
+    fn may_be_in(&self, body: &[u8]) -> bool {
+        let code = if let Some(Goods::Code(code)) = &self.goods { Some(code) } else { None };
+        [code, self.card.as_ref(), self.customer.as_ref()]
+            .into_iter()
+            .flatten()
+            .all(|text| memmem::find(body, text.as_bytes()).is_some())
+    }
+
+    fn holds_for(&self, receipt: &Receipt) -> bool {
+        let lines = || receipt.lines.iter().filter(|line| !line.voided || self.kind == "with_voids");
+        let is_goods = |line: &ReceiptLine| match &self.goods {
+            None => true,
+            Some(Goods::Code(code)) => line.code.0 == *code,
+            Some(Goods::Text(text)) => {
+                let name = search_form(&format!("{} {}", line.code, line.name));
+                text.split(' ').all(|word| name.contains(word))
+            }
+        };
+        let at = receipt.at.time().with_nanosecond(0).unwrap_or_default();
+        let mut proofs = receipt.tenders.iter().filter_map(|tender| tender.proof.as_ref());
+        let is_kind = match self.kind {
+            "with_voids" => receipt.lines.iter().any(|line| line.voided) || !receipt.reductions.is_empty(),
+            "with_discounts" => !receipt.discounts.is_empty(),
+            _ => true,
+        };
+        is_kind
+            && self
+                .times
+                .is_none_or(|(from, to)| if from <= to { from <= at && at <= to } else { from <= at || at <= to })
+            && self.cashiers.as_ref().is_none_or(|cashiers| cashiers.contains(&receipt.operator.0))
+            && self.customer.as_ref().is_none_or(|customer| receipt.customer.as_ref() == Some(customer))
+            && self.card.as_ref().is_none_or(|end| proofs.any(|proof| proof.card.ends_with(end)))
+            && self.tender.is_none_or(|kind| receipt.tenders.iter().any(|tender| tender.tender == kind))
+            && self.vat.is_none_or(|rate| lines().any(|line| line.vat_rate == rate))
+            && (self.goods.is_none() || lines().any(is_goods))
+    }
+}
+
+/// The last day up to `day` on which anything was stored.
+async fn last_day(db: &DatabaseConnection, wanted: &Wanted, day: Option<NaiveDate>) -> Result<Option<Position>, DbErr> {
+    let Some(day) = day.filter(|day| *day >= wanted.from) else { return Ok(None) };
+    let days =
+        Entity::find().select_only().column(Column::BusinessDay).filter(Column::BusinessDay.between(wanted.from, day));
+    let day = days.order_by_desc(Column::BusinessDay).into_tuple().one(db).await?;
+    Ok(day.map(|day| Position { day, before_ms: i64::MAX }))
+}
+
+pub(crate) async fn search(db: &DatabaseConnection, wanted: &Wanted, start: Position) -> Result<Found, DbErr> {
+    let (mut found, mut window, mut searched) =
+        (Found { receipts: Vec::new(), next: Some(start) }, *WINDOWS.start(), 0);
+    for _ in 0..WINDOWS_MAX {
+        let Some(Position { day, before_ms }) = found.next.filter(|_| searched < SEARCHED_MAX) else { break };
+        let rows = Entity::find().select_only().filter(wanted.on(day)).filter(Column::AtMs.lt(before_ms));
+        let moments = rows.clone().column(Column::AtMs).order_by_desc(Column::AtMs).limit(window);
+        let moments: Vec<i64> = moments.into_tuple().all(db).await?;
+        // Receipts of one moment are never parted, so that a position is exact.
+        let first_ms = moments.last().copied().filter(|_| moments.len() as u64 == window);
+        let rows = rows.columns([Column::AtMs, Column::Kind, Column::Body]).filter(wanted.columns());
+        let rows = rows.filter(Column::AtMs.gte(first_ms.unwrap_or(i64::MIN))).limit(SEARCHED_MAX);
+        let mut rows: Vec<(i64, String, Vec<u8>)> =
+            if moments.is_empty() { Vec::new() } else { rows.into_tuple().all(db).await? };
+        rows.sort_by_key(|row| std::cmp::Reverse(row.0));
+        let mut last_ms = before_ms;
+        for (at_ms, kind, body) in rows.into_iter().filter(|row| wanted.may_be_in(&row.2)) {
+            if found.receipts.len() >= FOUND_ENOUGH && at_ms < last_ms {
+                return Ok(Found { next: Some(Position { day, before_ms: last_ms }), ..found });
+            }
+            let receipt: Receipt =
+                from_body(&body).map_err(|error| DbErr::Custom(format!("a receipt of {day}: {error}")))?;
+            if wanted.holds_for(&receipt) {
+                last_ms = at_ms;
+                found.receipts.push((kind, receipt));
+            }
+        }
+        (searched, window) = (searched + moments.len() as u64, (window * 6).min(*WINDOWS.end()));
+        found.next = match first_ms {
+            Some(before_ms) => Some(Position { day, before_ms }),
+            None => last_day(db, wanted, day.pred_opt()).await?,
+        };
+        if found.receipts.len() >= FOUND_ENOUGH {
+            break;
+        }
+    }
+    Ok(found)
+}

@@ -1,0 +1,231 @@
+//! One receipt: as it was printed, and all that the paper does not say.
+
+use std::collections::BTreeMap;
+
+use actix_web::HttpResponse;
+use actix_web::web::{Path, Query};
+use askama::Template;
+use domain::money::Money;
+use domain::receipt::off::{self, Off, OffBy};
+use link::datasets::read::by_keys;
+use messages::codec::from_body;
+use messages::v1::receipt::{Receipt, ReceiptLine};
+use messages::v1::settings::{ReceiptText, Section as _, TILL_SETTINGS};
+use migrations::entity::receipt::{Column, Entity};
+use migrations::entity::{audit, returned_line};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use uuid::Uuid;
+use web::address::escaped;
+use web::forms::{Filled, text};
+use web::refusal::Refusal;
+use web::report::{Rows, Table};
+use web::sheet::{Section, Sheet};
+use web::texts::Words;
+
+use crate::{PATH, Reader, Staff, address, label, number};
+
+/// Events of a receipt, and its returns, that are shown.
+const RELATED_MAX: u64 = 200;
+
+#[derive(Template)]
+#[template(path = "slip.html")]
+struct Slip {
+    lines: Vec<String>,
+    is_alone: bool,
+}
+
+pub(crate) async fn page(
+    page: Reader,
+    path: Path<(String, u32, i64)>,
+    query: Query<Filled>,
+) -> Result<HttpResponse, Refusal> {
+    let (store, till, sequence) = path.into_inner();
+    page.visitor.require_store(&store)?;
+    let row =
+        Entity::find().filter(Column::Store.eq(store.replace('\0', "/"))).filter(Column::Till.eq(i64::from(till)));
+    let row = row.filter(Column::Sequence.eq(sequence)).one(&page.reader).await.map_err(Refusal::failed)?;
+    let row = row.ok_or_else(Refusal::no_such_page)?;
+    let receipt: Receipt = from_body(&row.body).map_err(Refusal::failed)?;
+    if text(&query, "format") == "json" {
+        return Ok(HttpResponse::Ok().json(receipt));
+    }
+    let sections =
+        sections(&page, &receipt, &row.kind, !text(&query, "copy").is_empty()).await.map_err(Refusal::failed)?;
+    let title = format!("{} {}", page.words.word(&row.kind), number(&store, till, sequence));
+    page.draw_sheet(&title, PATH, &Sheet { sections, ..Sheet::default() })
+}
+
+async fn sections(page: &Reader, receipt: &Receipt, kind: &str, is_copy: bool) -> Result<Vec<Section>, DbErr> {
+    let (words, here) = (&page.words, address(receipt.store.as_str(), receipt.till.0, receipt.sequence));
+    let noted =
+        audit::Entity::find().filter(audit::Column::Receipt.eq(receipt.uid.0)).order_by_asc(audit::Column::AtMs);
+    let noted = noted.limit(RELATED_MAX).all(&page.reader).await?;
+    let approvers = receipt
+        .approvals
+        .iter()
+        .map(|it| it.approver.0.as_str())
+        .chain(noted.iter().filter_map(|it| it.approver.as_deref()));
+    let staff = Staff::of(&page.reader, approvers.chain([receipt.operator.0.as_str()])).await?;
+    // A receipt that was cancelled or parked was never printed, and must not look like a sale.
+    let mut slip = matches!(kind, "sale" | "return").then(|| Section::new(words.say("as-printed")));
+    if let Some(slip) = &mut slip {
+        let own = format!("{}/{}", ReceiptText::NAME, receipt.store);
+        let mut settings: BTreeMap<String, ReceiptText> =
+            by_keys(&page.reader, TILL_SETTINGS, [&own, ReceiptText::NAME]).await?;
+        let settings = settings.remove(&own).or(settings.remove(ReceiptText::NAME)).unwrap_or_default();
+        // A copy names who printed it.
+        let cashier = staff.0.get(&receipt.operator.0).unwrap_or(&receipt.operator.0);
+        let cashier = if is_copy { &page.visitor.name } else { cashier }.clone();
+        let copy = u32::try_from(noted.iter().filter(|it| it.kind == "reprinted").count() + 1).ok().filter(|_| is_copy);
+        let drawn = Slip { lines: (page.print)(&settings, receipt, cashier, copy), is_alone: is_copy }.render();
+        slip.html = drawn.map_err(|error| DbErr::Custom(error.to_string()))?;
+        if is_copy {
+            slip.links.push((words.say("go-back"), here));
+            return Ok(vec![std::mem::take(slip)]);
+        }
+        slip.note = words.say("as-printed-note");
+        slip.links.push((words.say("print-again"), format!("{here}?copy=yes")));
+    }
+    let mut about = Section::new(words.say("about"));
+    (about.facts, about.links) = (facts(words, receipt, &staff), related(page, receipt).await?);
+    about.links.push(("JSON".to_owned(), format!("{here}?format=json")));
+    let tables = [
+        ("lines", lines(words, receipt)),
+        ("payments", payments(receipt)),
+        ("events", events(words, receipt, &noted, &staff)),
+    ];
+    let table = |(title, table): (&str, Table)| {
+        Section::new(words.say(title))
+            .table_of(words, &table, usize::MAX, &words.say("nothing"), |_| None)
+            .totals(words, &table)
+    };
+    Ok([about].into_iter().chain(tables.map(table)).chain(slip).collect())
+}
+
+fn facts(words: &Words, receipt: &Receipt, staff: &Staff) -> Vec<(String, String)> {
+    let fiscal = receipt.fiscal.as_ref();
+    let facts = [
+        ("at", Some(format!("{} {}", words.day(receipt.at.date_naive()), receipt.at.format("%H:%M:%S")))),
+        ("day", Some(words.day(receipt.business_day)).filter(|_| receipt.business_day != receipt.at.date_naive())),
+        ("total", Some(words.money(receipt.total))),
+        ("cashier", Some(staff.called(&receipt.operator.0))),
+        ("shift", Some(receipt.shift.to_string())),
+        ("customer", receipt.customer.clone()),
+        ("fiscal_device", fiscal.map(|it| it.device.clone())),
+        ("fiscal_number", fiscal.map(|it| it.number.to_string())),
+        ("fiscal_sign", fiscal.map(|it| it.sign.clone())),
+        ("uid", Some(receipt.uid.to_string())),
+    ];
+    facts.into_iter().filter_map(|(name, value)| Some((label(words, name), value?))).collect()
+}
+
+/// Its sale or its returns, as far as the visitor may see them, and its shift.
+async fn related(page: &Reader, receipt: &Receipt) -> Result<Vec<(String, String)>, DbErr> {
+    let returns = returned_line::Entity::find().select_only().column(returned_line::Column::ByReceipt).distinct();
+    let returns = returns.filter(returned_line::Column::Receipt.eq(receipt.uid.0)).limit(RELATED_MAX);
+    let mut uids: Vec<Uuid> = returns.into_tuple().all(&page.reader).await?;
+    uids.extend(receipt.of.map(|of| of.0));
+    let others = Entity::find()
+        .select_only()
+        .columns([Column::Store, Column::Till, Column::Sequence])
+        .filter(Column::Uid.is_in(uids));
+    let others: Vec<(String, i64, i64)> = others.order_by_asc(Column::AtMs).into_tuple().all(&page.reader).await?;
+    let link = |(store, till, sequence): (String, i64, i64)| {
+        let returned = || page.words.with("returned-by", [("number", number(&store, till, sequence).into())]);
+        (if receipt.of.is_some() { page.say("sale-of") } else { returned() }, address(&store, till, sequence))
+    };
+    let Receipt { store, till, shift, business_day: day, .. } = receipt;
+    let of_shift =
+        format!("{PATH}?from={day}&to={day}&store={}&till={}&shift={shift}", escaped(store.as_str()), till.0);
+    let others = others.into_iter().filter(|it| page.visitor.stores.has(&it.0)).map(link);
+    Ok(others.chain([(page.say("shift-receipts"), of_shift)]).collect())
+}
+
+fn lines(words: &Words, receipt: &Receipt) -> Table {
+    let why = |line: &ReceiptLine, off: &Off| match off.by {
+        OffBy::Points => words.say("off-points"),
+        OffBy::Rounding => words.say("off-rounding"),
+        OffBy::Promotion(id) => {
+            let known = receipt.promotions.iter().flat_map(|it| &it.considered).find(|it| it.promotion == id);
+            known.map_or_else(|| words.with("off-promotion", [("id", id.to_string().into())]), |it| it.name.clone())
+        }
+        OffBy::Hand => {
+            let given =
+                receipt.discounts.iter().filter(|it| it.line.is_none_or(|of| of == line.line) && !it.reason.is_empty());
+            [words.say("off-hand")].into_iter().chain(given.map(|it| it.reason.clone())).collect::<Vec<_>>().join(": ")
+        }
+    };
+    let reasons = |line: &ReceiptLine| {
+        let parts = if line.off.is_empty() { &off::parts_of(line.discount, line.points) } else { &line.off };
+        let said = |off| {
+            if parts.len() == 1 { why(line, off) } else { format!("{} ({})", why(line, off), words.money(off.amount)) }
+        };
+        parts.iter().map(said).collect::<Vec<_>>().join("; ")
+    };
+    let rows = Rows::new(receipt.lines.iter().filter(|line| !line.voided))
+        .text("item", |it| &it.code)
+        .text("name", |it| &it.name);
+    let rows = rows.quantity("quantity", |it| it.quantity).money("price", |it| it.unit_price.rounded().minor());
+    let rows = rows.money("discount", |it| Some(it.discount.minor()).filter(|it| *it != 0)).summed();
+    rows.money("amount", |it| it.amount.minor()).summed().text("reason", |it| reasons(it)).table()
+}
+
+fn payments(receipt: &Receipt) -> Table {
+    let paid = receipt.tenders.iter().map(|it| (it.tender.name(), it.amount, it.proof.as_ref()));
+    let all = paid.chain((!receipt.change.is_zero()).then_some(("change", -receipt.change, None)));
+    let rows = Rows::new(all).word("tender", |it| it.0).money("amount", |it| it.1.minor()).summed();
+    let rows = rows
+        .text("card", |it| it.2.map_or("", |proof| &proof.card))
+        .text("reference", |it| it.2.map_or("", |proof| &proof.reference));
+    rows.text("authorisation", |it| it.2.map_or("", |proof| &proof.authorisation)).table()
+}
+
+fn events(words: &Words, receipt: &Receipt, noted: &[audit::Model], staff: &Staff) -> Table {
+    #[derive(Default)]
+    struct Event<'a> {
+        kind: &'a str,
+        subject: String,
+        amount: Option<Money>,
+        reason: &'a str,
+        approver: Option<&'a str>,
+    }
+    let goods = |line: &ReceiptLine, quantity: domain::quantity::Quantity| {
+        format!("{} × {}", words.number(&quantity.to_string()), line.name)
+    };
+    let voided = receipt.lines.iter().filter(|line| line.voided);
+    let voided = voided.map(|line| Event {
+        kind: "voided",
+        subject: goods(line, line.quantity),
+        amount: Some(line.amount),
+        ..Event::default()
+    });
+    let reduced = receipt.reductions.iter().filter_map(|less| {
+        let line = receipt.lines.iter().find(|line| line.line == less.line)?;
+        Some(Event {
+            kind: "reduced",
+            subject: goods(line, less.quantity),
+            amount: Some(less.amount),
+            ..Event::default()
+        })
+    });
+    let approved = receipt.approvals.iter().map(|it| Event {
+        kind: "approved",
+        subject: words.word(&it.right),
+        amount: None,
+        reason: &it.reason,
+        approver: Some(&it.approver.0),
+    });
+    // The receipt itself has its approvals.
+    let noted = noted.iter().filter(|it| it.kind != "approved").map(|it| Event {
+        kind: &it.kind,
+        subject: words.time(it.at_ms, *receipt.at.offset()),
+        amount: it.amount.map(Money::from_minor),
+        reason: &it.reason,
+        approver: it.approver.as_deref(),
+    });
+    let rows = Rows::new(voided.chain(reduced).chain(approved).chain(noted)).word("event", |it| it.kind);
+    let rows = rows.text("subject", |it| it.subject.clone()).money("amount", |it| it.amount.map(Money::minor));
+    rows.text("reason", |it| it.reason)
+        .text("approver", |it| it.approver.map(|it| staff.called(it)).unwrap_or_default())
+        .table()
+}

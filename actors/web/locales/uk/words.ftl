@@ -1,0 +1,78 @@
+## Kinds of receipt
+word-sale = Продаж
+word-return = Повернення
+word-cancelled = Скасовано
+word-parked = Відкладено
+word-yes = Так
+
+## Види оплати й ставка
+word-cash = Готівка
+word-card = Картка
+word-gift = Подарункова картка
+word-credit = У кредит
+word-points = Бали
+word-qr = QR-код
+word-prepaid = Особовий рахунок
+word-exchange = Обмін
+word-none = Без ПДВ
+
+## Готівка зміни
+word-float = Розмін
+word-loan = Розмін із сейфа
+word-pickup = Інкасація до сейфа
+word-paid-in = Інше внесення
+word-paid-out = Інша видача
+word-counted = Перераховано
+word-not-counted = Не перераховано
+word-over-short = Розбіжність
+
+## Звірка зміни з чеками
+word-ok = Збігається
+word-missing = Не отримано
+
+## Контроль касирів
+word-approved = Дозволив старший
+word-drawer-opened = Відкрито скриньку
+word-reprinted = Надруковано копію чека
+word-declined = Відмовлено в продажу
+word-locked = Касу заблоковано
+word-unlocked = Касу розблоковано
+word-pin-blocked = Пароль заблоковано
+word-training-began = Почато навчання
+word-training-ended = Закінчено навчання
+word-conflict-settled = Старший вирішив, що зробив пристрій
+word-old-label = Старий цінник на товарі
+word-receipt-missing = Чек є лише в реєстраторі
+word-tender-corrected = Виправлено оплату
+word-vat-rate-missing = У РРО немає ставки ПДВ
+word-journal-broken = Журнал каси змінено
+word-transfer-short = Товар не доїхав
+word-clock-wrong = Неправильний годинник каси
+
+## Чого це стосується
+word-age = Вік покупця
+word-break = Перерва
+word-drawer = Скринька
+word-made = Зроблено
+word-not-made = Не зроблено
+word-open-shift = Відкриття зміни
+word-close-shift = Закриття зміни
+word-close-with-difference = Закриття зміни з розбіжністю
+word-see-expected-cash = Перегляд суми в скриньці
+word-move-cash = Внесення й вилучення готівки
+word-open-drawer = Відкриття скриньки без продажу
+word-void-lines = Сторно
+word-cancel-receipt = Скасування чека
+word-discount = Знижка
+word-enter-price = Введення ціни
+word-change-price = Зміна ціни
+word-return-by-receipt = Повернення за чеком
+word-return-without-receipt = Повернення без чека
+word-refund-in-cash = Повернення готівкою за оплату карткою
+word-return-by-fiscal-code = Повернення за реквізитами чека
+word-sell-on-credit = Продаж у кредит
+word-give-over-limit = Нарахування понад денну межу касира
+word-reprint = Копія чека
+word-train = Навчання на касі
+word-resolve-conflict = Рішення, що зробив пристрій
+word-approve = Дозвіл іншим
