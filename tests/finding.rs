@@ -94,9 +94,10 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
         let (paper, copy) = (shop.paper(1), admin.page("/receipts/S1/1/2?copy=yes").await);
         let slip =
             copy.split_once("tabindex=\"0\">").and_then(|(_, rest)| rest.split_once("</pre>")).expect("a slip").0;
-        let slip = slip.replace("&#38;", "&").replace("&#60;", "<").replace("КОПИЯ 2", "КОПИЯ 1");
-        let slip = slip.lines().map(str::trim).collect::<Vec<_>>().join("\n");
-        assert_eq!(slip, paper.replace("Напечатал: Anna Ivanova", "Напечатал: admin"));
+        let (slip, paper) =
+            (slip.replace("КОПИЯ 2", "КОПИЯ 1"), paper.replace("Напечатал: Anna Ivanova", "Напечатал: admin"));
+        let texts = paper.lines().filter(|line| !line.starts_with("[QR") && !line.contains("8<"));
+        assert_eq!(Vec::from_iter(slip.lines().map(str::trim)), Vec::from_iter(texts.map(str::trim)));
         assert!(!admin.page("/receipts/S1/1/3?copy=yes").await.contains("<pre"));
 
         let hq = shop.chain().hq().expect("it runs").database().clone();
@@ -197,6 +198,7 @@ fn pages_of_a_search_miss_and_repeat_nothing_and_periods_are_compared() {
             ("", "A,1200.00,1000.00,200.00,20,120,100,10.00,10.00 B,15.00,0.00,15.00,,3,0,5.00,"),
             ("by=day&like_for_like=yes", "2026-05-25,1200.00,1000.00,200.00,20,120,100,10.00,10.00"),
             ("by=product", "Y,Y,1200.00,0.00,1200.00, X,X,15.00,1000.00,-985.00,-98.5"),
+            ("by=product&first=losses", "X,X,15.00,1000.00,-985.00,-98.5 Y,Y,1200.00,0.00,1200.00,"),
             ("by=hour&with=days_before", "10,1215.00,0.00,1215.00,,123,0,9.88,"),
             ("with=year_before&like_for_like=yes", ""),
         ] {

@@ -129,7 +129,7 @@ async fn filter(page: &Reader, query: &Filled, from: Option<NaiveDate>) -> Resul
     let stores = till_state::Entity::find().select_only().column(till_state::Column::Store).distinct();
     let mut stores: Vec<String> = stores.order_by_asc(till_state::Column::Store).into_tuple().all(&page.reader).await?;
     stores.retain(|store| page.visitor.stores.has(store));
-    let first = field("from", Kind::Day).heading(words.say("find"));
+    let first = field("from", Kind::Day).heading(words.say("known"));
     let mut fields =
         vec![from.into_iter().fold(first, |first, day| first.with(day.to_string())), field("to", Kind::Day)];
     fields.extend(["time", "item", "total", "cashier"].map(|name| field(name, Kind::Text)));
@@ -178,7 +178,7 @@ pub(crate) async fn page(page: Reader, Query(mut query): Query<Filled>) -> Resul
             None => wanted = Err(mistake!("number", "bad-receipt", given = excerpt(asked))),
         }
     }
-    let mut form = Section::new(words.say("menu-receipts"));
+    let mut form = Section::new(words.say("search"));
     form.filter = Some(filter(&page, &query, wanted.as_ref().ok().map(|it| it.0.from)).await.map_err(Refusal::failed)?);
     let sheet = match wanted {
         Ok((mut wanted, start)) => {

@@ -64,10 +64,12 @@ pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &Paper) -> Vec<
     marked(writing::write(&template, &slip, columns), &slip, columns)
 }
 
-/// The same as text, for a screen or an office printer. The last two are those of [`Paper`].
+/// Its text without barcodes, for a screen or an office printer. The last two are those of [`Paper`].
 pub fn plain(settings: &ReceiptText, shown: &Receipt, operator: String, copy: Option<u32>) -> Vec<String> {
     let columns = usize::try_from(settings.columns.clamp(COLUMNS_MIN, COLUMNS_MAX)).expect("a paper has few columns");
-    to_text(&receipt(settings, shown, &Paper { copy, training: false, operator }), columns)
+    let mut document = receipt(settings, shown, &Paper { copy, training: false, operator });
+    document.retain(|line| matches!(line, PrintLine::Text { .. }));
+    to_text(&document, columns)
 }
 
 /// Name of the line that sells points for change.

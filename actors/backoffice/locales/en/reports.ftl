@@ -68,3 +68,6 @@ column-thu = Thu
 column-fri = Fri
 column-sat = Sat
 column-sun = Sun
+column-first = First
+without-first = Gains
+word-losses = Losses

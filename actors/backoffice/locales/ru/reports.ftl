@@ -68,3 +68,6 @@ column-thu = Чт
 column-fri = Пт
 column-sat = Сб
 column-sun = Вс
+column-first = Сначала
+without-first = Рост
+word-losses = Падение

@@ -68,3 +68,6 @@ column-thu = Чт
 column-fri = Пт
 column-sat = Сб
 column-sun = Нд
+column-first = Спершу
+without-first = Зростання
+word-losses = Падіння

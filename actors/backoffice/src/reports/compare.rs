@@ -1,8 +1,5 @@
 //! Net sales beside those of an earlier period, with the difference. Without dates it is the newest day of trade.
-//!
-//! Stores, tills and items come with the largest gain first and the largest loss last.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, TimeDelta};
@@ -22,11 +19,17 @@ use super::{Arguments, Choice, Report, ReportError};
 const WITH: Choice = Choice { name: "with", values: &["days_before", "year_before"] };
 /// Only stores that sold in both periods.
 const LIKE_FOR_LIKE: Choice = Choice { name: "like_for_like", values: &["yes"] };
+/// Without it, the largest gains.
+const FIRST: Choice = Choice { name: "first", values: &["losses"] };
 /// Whole weeks, so that weekdays match.
 const YEAR: TimeDelta = TimeDelta::weeks(52);
 
-pub const COMPARE: Report =
-    Report { name: "compare", by: &["store", "day", "hour", "till", "product"], takes: &[WITH, LIKE_FOR_LIKE], run };
+pub const COMPARE: Report = Report {
+    name: "compare",
+    by: &["store", "day", "hour", "till", "product"],
+    takes: &[WITH, LIKE_FOR_LIKE, FIRST],
+    run,
+};
 
 /// Receipts, or lines of an item; and net sales in minor units.
 type Sold = BTreeMap<String, (i64, i64)>;
@@ -82,7 +85,8 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
         }
         let mut all = Vec::from_iter(all);
         if !["day", "hour"].contains(by) {
-            all.sort_by_key(|(_, [now, before])| Reverse(now.1 - before.1));
+            let sign = if arguments.chosen(FIRST.name).is_some() { 1 } else { -1 };
+            all.sort_by_key(|(_, [now, before])| sign * (now.1 - before.1));
         }
         let mut rows = Rows::new(all).column(Column::text(by), |it| Cell::Text(it.0.clone()));
         if *by == "product" {

@@ -70,3 +70,4 @@ column-fiscal-device = Fiscal device
 column-fiscal-number = Fiscal document
 column-fiscal-sign = Fiscal sign
 column-uid = Uid
+known = Fill in what you know

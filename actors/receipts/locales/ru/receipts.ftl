@@ -70,3 +70,4 @@ column-fiscal-device = Фискальный накопитель
 column-fiscal-number = Фискальный документ
 column-fiscal-sign = Фискальный признак
 column-uid = Uid
+known = Заполните то, что известно

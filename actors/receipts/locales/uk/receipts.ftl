@@ -70,3 +70,4 @@ column-fiscal-device = Фіскальний пристрій
 column-fiscal-number = Фіскальний документ
 column-fiscal-sign = Фіскальна ознака
 column-uid = Uid
+known = Заповніть те, що відомо

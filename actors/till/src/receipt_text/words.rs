@@ -105,9 +105,9 @@ impl Words {
     }
 }
 
-/// Hides all but the end of a number, and all of a short one.
+/// Hides all but the end of a number, and all of a short one. Digits that a terminal has hidden count for its length.
 pub(super) fn masked(number: &str) -> String {
-    let letters: Vec<char> = number.chars().filter(|letter| letter.is_alphanumeric()).collect();
+    let letters: Vec<char> = number.chars().filter(|letter| letter.is_alphanumeric() || *letter == '*').collect();
     let shown = if letters.len() > DIGITS_SHOWN { &letters[letters.len() - DIGITS_SHOWN..] } else { &[] };
     let stars = if number.is_empty() { "" } else { "****" };
     stars.chars().chain(shown.iter().copied()).collect()

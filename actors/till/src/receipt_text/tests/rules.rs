@@ -105,9 +105,14 @@ fn lists_leave_voided_lines_out_or_show_them() {
 
 #[test]
 fn numbers_of_people_are_never_shown_whole() {
-    for (number, shown) in
-        [("", ""), ("77", "****"), ("1234", "****"), ("12345", "****2345"), ("+7 916 123-45-67", "****4567")]
-    {
+    for (number, shown) in [
+        ("", ""),
+        ("77", "****"),
+        ("1234", "****"),
+        ("12345", "****2345"),
+        ("************1234", "****1234"),
+        ("+7 916 123-45-67", "****4567"),
+    ] {
         let mut sale = plain("ru");
         sale.customer = Some(number.to_owned());
         let document = receipt(&with_template("[{customer?}]"), &sale, &paper());
