@@ -168,6 +168,29 @@ fn an_invoice_is_read_as_it_was_saved_and_its_articles_are_learned() {
 }
 
 #[test]
+fn a_typed_count_is_of_when_it_was_saved_unless_it_is_dated() {
+    in_system(async {
+        let (mut shop, stock, admin) = open().await;
+        enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("BAG", 20, "1.00")])).await;
+        sell(&mut shop, "10:00", "BAG", 1, "7.00").await;
+        admin.post("/stock/documents", &[("do", "create"), ("new", "count")]).await.expect("a draft");
+        for (time, version, dated, counted) in [
+            ("11:00", "1", "", "11:00,19,15,-4"),
+            ("12:00", "2", "", "11:00,19,15,-4"),
+            ("13:00", "3", "2026-06-01T09:30", ",20,15,-5"),
+        ] {
+            shop.chain().set_time(None, at(time));
+            let form =
+                [("do", "save"), ("version", version), ("at", dated), ("lines.item", "BAG"), ("lines.quantity", "15")];
+            admin.post("/stock/document?id=2", &form).await.expect("saved");
+            let line = rows(&admin, "/stock/document?id=2").await.concat();
+            assert!(line.ends_with(counted), "{time}: {line}");
+        }
+        shop.close().await;
+    });
+}
+
+#[test]
 fn proposals_become_orders_and_warnings_name_their_cause() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;

@@ -170,7 +170,7 @@ async fn read_till(db: &impl ConnectionTrait, changed: Changed, limit: usize) ->
     let mut till =
         Till { number, version, seen: numbers(seen)?, posted: numbers(posted)?, receipts: Vec::new(), has_more: false };
     if known.is_none_or(|known| known == FRESH) {
-        // Receipts have no index by time, so the shifts say where to begin.
+        // No index has a till's receipts by time, so the shifts say where to begin.
         let text = "SELECT MAX(sequence + 0) FROM receipt WHERE store = ? AND till = ? AND shift = \
             (SELECT MAX(shift) FROM shift WHERE store = ? AND till = ? AND shift < (SELECT COALESCE(MIN(shift), ?) \
             FROM shift WHERE store = ? AND till = ? AND (closed_ms IS NULL OR closed_ms >= ?)))";

@@ -32,13 +32,15 @@ pub(super) async fn post(change: &Change, who: &str, mut document: Document) -> 
     let mut reversals = Vec::new();
     if document.replaces != 0 {
         let old = get(to, document.replaces).await?;
-        let is_same = (old.kind, &old.store, old.basis) == (document.kind, &document.store, document.basis);
-        is_same.then_some(()).ok_or_else(|| mistake!("", "bad-basis"))?;
+        if (old.kind, &old.store, old.basis) != (document.kind, &document.store, document.basis) {
+            return Err(mistake!("", "bad-basis").into());
+        }
         if old.state != State::Reversed {
             reversals = cancel(change, who, old).await?;
         }
-        let other = find(to, "replaces = ? AND state = 'posted'", values![document.replaces]).await?;
-        other.is_empty().then_some(()).ok_or_else(|| mistake!("", "bad-not-posted"))?;
+        if !find(to, "replaces = ? AND state = 'posted'", values![document.replaces]).await?.is_empty() {
+            return Err(mistake!("", "bad-not-posted").into());
+        }
     }
     complete(change, &mut document).await?;
     document.check_posting(change.now, change.closed)?;
@@ -109,8 +111,10 @@ async fn complete(change: &Change, document: &mut Document) -> Result<(), Error>
         if kind == Kind::Production {
             // A back-dated production may be older than the item's first recipe.
             let first_ms = recipes.0.get(&line.item).and_then(|all| all.keys().next().copied());
-            let first_ms = first_ms.ok_or_else(|| mistake!(field, "bad-no-recipe", given = line.item))?;
-            line.parts = recipes.parts(&line.item, line.quantity, at.timestamp_millis().max(first_ms));
+            line.parts = recipes.parts(&line.item, line.quantity, at.timestamp_millis().max(first_ms.unwrap_or(0)));
+            if line.parts.is_empty() {
+                return Err(mistake!(field, "bad-no-recipe", given = line.item).into());
+            }
             let shelf_life = item.and_then(|item| item.shelf_life_days);
             line.expires =
                 line.expires.or(shelf_life.and_then(|days| at.date_naive().checked_add_days(Days::new(days.into()))));

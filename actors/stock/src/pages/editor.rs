@@ -148,6 +148,8 @@ async fn read(visit: &Visit, mut draft: Document) -> Result<Document, Error> {
     draft.version = version(visit)?;
     if visit.sent("at") != moment_text(visit, &draft) {
         draft.at = visit.moment("at", visit.sent("at"))?;
+        // Typed counts take the new time; scanned ones know their own.
+        draft.lines.iter_mut().filter(|line| line.scans == 0).for_each(|line| line.counted_ms = None);
     }
     if kind != Of::Arrival {
         draft.party = ["supplier", "to_store", "to_place"].map(|name| visit.sent(name)).concat();
