@@ -187,7 +187,7 @@ pub async fn run(
     let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
     fill(&chain).await.map_err(|text| anyhow::anyhow!(text))?;
     offers::publish(&chain).await?;
-    if third_party.is_none() {
+    if is_retail && third_party.is_none() {
         deliveries::enter(&chain, stores).await?;
     }
 
