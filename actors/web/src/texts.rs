@@ -271,8 +271,8 @@ mod tests {
         let words = Words::new(own, Language::Uk);
         assert_eq!((words.say("only"), words.say("save")), ("Only here".to_owned(), "Зберегти".to_owned()));
         assert_eq!(
-            (words.say("nowhere"), words.word("drawer_opened")),
-            ("nowhere".to_owned(), "Drawer opened".to_owned())
+            (words.say("nowhere"), words.word("window_opened")),
+            ("nowhere".to_owned(), "Window opened".to_owned())
         );
     }
 }
