@@ -244,7 +244,8 @@ fn service_s40_a_licence_deleted_in_the_middle_of_a_receipt_stops_nothing_and_le
         till.add_line().await.unwrap();
         till.ask(TillCommand::Cancel).await.unwrap();
         till.close().await;
-        head_office_gets(&chain, 4).await;
+        // Two sales, their returns, and the cancelled one.
+        head_office_gets(&chain, 5).await;
         chain.hq.shutdown().await;
         (chain.folder, sale)
     });
