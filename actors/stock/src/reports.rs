@@ -21,7 +21,7 @@ pub(crate) const NAMES: [&str; 8] =
     ["margin", "turnover", "losses", "suppliers", "vat_sales", "vat_purchases", "on_the_way", "revaluations"];
 pub(crate) const MARGIN_BY: [&str; 4] = ["item", "group", "store", "day"];
 /// Documents that are read at once, and for one report.
-const PAGE_DOCUMENTS: i64 = 200;
+const PAGE_DOCUMENTS: usize = 200;
 const DOCUMENTS_MAX: usize = 200_000;
 /// Lines of documents in one file for the accountant.
 const EXPORTED_LINES_MAX: usize = 300_000;
@@ -122,12 +122,12 @@ impl Period<'_> {
         ];
         let (method, (stores, values)) = (self.method, in_stores(self.stores.as_deref()));
         let sums =
-            COLUMNS.map(|(_, kinds)| sum(&format!("CASE WHEN day <= ? AND kind IN ({kinds}) THEN {method} END")));
+            COLUMNS.map(|(_, kinds)| sum(&format!("CASE WHEN day <= ? AND kind IN ({kinds}) THEN d.{method} END")));
         let text = format!(
             "SELECT s.store, MAX(s.{method}) - {}, {} FROM (SELECT store, {method} FROM stock_store WHERE {stores}) s \
              LEFT JOIN stock_day d ON d.store = s.store AND day >= ? GROUP BY s.store ORDER BY s.store",
             sum(&format!("d.{method}")),
-            sums.join(", ").replace(&format!("THEN {method}"), &format!("THEN d.{method}")),
+            sums.join(", "),
         );
         let values = [vec![self.to.into(); COLUMNS.len()], values, values![self.from]].concat();
         let found = rows::all::<(String, i64, i64, i64, i64, i64, i64, i64, i64)>(self.db, &text, values).await?;
@@ -164,7 +164,7 @@ impl Period<'_> {
         );
         let ids: Vec<i64> = rows::all(self.db, &text, values).await?;
         check_count("documents", ids.len(), DOCUMENTS_MAX)?;
-        for some in ids.chunks(usize::try_from(PAGE_DOCUMENTS).unwrap_or(1)) {
+        for some in ids.chunks(PAGE_DOCUMENTS) {
             let filter = format!("id IN ({}) ORDER BY day, id", vec!["?"; some.len()].join(","));
             documents::find(self.db, &filter, some.iter().map(|id| (*id).into()).collect())
                 .await?
