@@ -9,6 +9,7 @@ mod faultproxy;
 mod features;
 mod finding;
 mod licensing;
+mod managing;
 mod outages;
 mod own_goods;
 mod poslog;

@@ -46,7 +46,7 @@ async fn shows_the_example(node: &Node, database: &Database, at: &str) {
     });
     assert_eq!(warning.await, "there are receipts above 100.00");
 
-    backoffice::sign_in::put(database, "analyst", Role::HqAnalyst, "a-long-password").await.unwrap();
+    access::sign_in::put(database, "analyst", Role::HqAnalyst, "a-long-password").await.unwrap();
     let browser = Client::builder().redirect(redirect::Policy::none()).build().unwrap();
     let form = browser.post(format!("{at}/sign-in")).header(CONTENT_TYPE, "application/x-www-form-urlencoded");
     let signed_in = form.header(ORIGIN, at).body("name=analyst&password=a-long-password").send().await.unwrap();

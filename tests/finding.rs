@@ -102,7 +102,7 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
 
         let hq = shop.chain().hq().expect("it runs").database().clone();
         let own = Stores(vec![StoreId::new("S2").expect("a code")]);
-        backoffice::sign_in::put_for(&hq, "nina", Role::StoreAdmin, &own, PASSWORD).await.expect("a person");
+        access::sign_in::put_for(&hq, "nina", Role::StoreAdmin, &own, PASSWORD).await.expect("a person");
         let (nina, local) = (shop.visitor("nina").await, Visitor::admin_of(shop.chain(), &store).await);
         assert_eq!(found(&nina, "/receipts?item=MILK").await, "S2/1-1");
         assert_eq!(found(&local, "/receipts?time=13:05&item=milk").await, "S1/1-1");

@@ -423,7 +423,7 @@ fn an_administrator_drops_a_dead_machine_on_the_page_and_can_then_add_a_till() {
         add(&tills, 2).expect("a replacement needs no seat");
         assert!(add(&tills, 3).unwrap_err().to_string().contains(Reason::NoSeat.code()));
 
-        backoffice::sign_in::put(&store.node.database, "ann", Role::StoreAdmin, "a-long-password").await.unwrap();
+        access::sign_in::put(&store.node.database, "ann", Role::StoreAdmin, "a-long-password").await.unwrap();
         let at = serve_store("127.0.0.1:0", &LinkSettings::default(), &store.node, OpsToken::random(), false).await;
         let at = format!("http://{}", at.unwrap());
         let browser = Client::builder().redirect(redirect::Policy::none()).build().unwrap();

@@ -74,9 +74,9 @@ impl Store {
         chain.put_barcode_rule(rule).await.expect("a rule");
         chain.put_items(vec![item(1, "Cheese <Old> & \"good\"", 10_000), item(2, "Ham", 20_000)]).await.expect("goods");
         let server: ServerNode = chain.store(&store).expect("it runs").clone();
-        backoffice::sign_in::first(&server.database, Role::StoreAdmin, Some(PASSWORD)).await.expect("an admin");
+        access::sign_in::first(&server.database, Role::StoreAdmin, Some(PASSWORD)).await.expect("an admin");
         for role in Role::ALL {
-            let made = backoffice::sign_in::put(&server.database, role.as_str(), role, PASSWORD).await;
+            let made = access::sign_in::put(&server.database, role.as_str(), role, PASSWORD).await;
             made.expect("a person");
         }
         let site = server.site.clone();

@@ -28,6 +28,7 @@ use promotions::book::{Book, State};
 use runtime::spec::{ChildSpec, StartError, Strategy};
 
 use crate::intake::{ChainWriters, Writers};
+use crate::managing;
 use crate::settings::ProcessRole;
 use crate::tiers::{self, TierPorts, TierWatch};
 use crate::tree::Ground;
@@ -36,7 +37,7 @@ use crate::tree::Ground;
 pub fn all() -> Vec<Feature<Ground>> {
     vec![
         Feature::after_links(trade).commands::<TradeCommand>(),
-        Feature::new(|host, _| receipts::grow(host, till::receipt_text::plain)),
+        Feature::new(managing::receipts),
         Feature::new(catalogue).commands::<CatalogueCommand>(),
         Feature::new(|host, ground: &Ground| promotions::grow(host, ground.published.clone()))
             .commands::<promotions::commands::Command>(),
@@ -44,6 +45,10 @@ pub fn all() -> Vec<Feature<Ground>> {
         Feature::new(accounts).commands::<AccountsCommand>().section::<AccountsPort>("accounts_port"),
         Feature::new(partners).commands::<ExchangeCommand<AtOffice>>().section::<Partners>("exchange"),
         Feature::new(licensing).commands::<licence::commands::Command>(),
+        Feature::new(managing::dispatch).section::<dispatch::settings::Settings>("dispatch"),
+        Feature::new(managing::listen),
+        Feature::after_links(managing::fleet).commands::<fleet::commands::Command>(),
+        Feature::new(|host, _| access::grow(host, false)).commands::<access::commands::Command>(),
     ]
 }
 
@@ -62,6 +67,8 @@ fn trade(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
         host.tree.group("trade", Strategy::OneForOne);
         host.tree.child(ChildSpec::of("trade/watch", "trade_watch", move || TradeWatch::new(ports.clone())));
         host.tree.child(backoffice::voids::backfill(host.database.clone()));
+        host.tree.child(backoffice::summing::old_cashiers(host.database.clone()));
+        host.tree.child(backoffice::summing::chain(host.database.clone()));
     }
     let (reader, clock, now) = (host.database.reader.clone(), host.clock.clone(), ground.trade.subscribe());
     Ok(Some(backoffice::pages::pages(Trade { reader, clock, now, compare: Some(links.reference()) })))
@@ -137,7 +144,13 @@ fn accounts(host: &mut Host, ground: &Ground) -> Grown {
     let (root, clock) = (ground.accounts.clone(), host.clock.clone());
     host.answer = Arc::new(RootAnswers::new(root.clone(), Some(host.answer.clone())));
     let tier = tiers::port(host.database.reader.clone(), clock.clone());
-    Ok(Some(processing::pages::pages(Accounts { root, clock, tier, uploads: processing::pages::Uploads::default() })))
+    Ok(Some(processing::pages::pages(Accounts {
+        root,
+        clock,
+        tier,
+        log: host.database.clone(),
+        uploads: processing::pages::Uploads::default(),
+    })))
 }
 
 /// | path | what it is | when it fails |

@@ -17,6 +17,7 @@ pub mod cluster;
 pub mod commands;
 pub mod features;
 pub mod intake;
+mod managing;
 pub mod node;
 pub mod settings;
 pub mod tiers;

@@ -4,10 +4,10 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use access::sign_in::{self, PeopleTable};
 use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
 use backoffice::health::answering;
-use backoffice::sign_in::{self, PeopleTable};
 use dataserver::pages::{Catalogue, Changes};
 use link::admit::{KeysAndTokens, TokenTable};
 use link::apply::{Peer, PeerRole};
@@ -97,7 +97,8 @@ impl HqNode {
             Some(token) => OpsToken::new(token).context("\"ops_token\" in the settings")?,
             None => OpsToken::random(),
         };
-        let ops = OpsState::new(node.clone(), ops_token, |_| {}).needing(answering(&database));
+        let ops = OpsState::new(node.clone(), ops_token, |registry| fleet::register_metrics(&parts.site, registry));
+        let ops = ops.needing(answering(&database));
         let machines = settings.machines.iter();
         let machines = machines
             .map(|known| ApiToken::new(&known.machine, &known.token, known.role).bound_to(known.stores.clone()))

@@ -77,6 +77,7 @@ pub struct Ground {
     pub accounts: Door<Root>,
     /// Set by the catalogue, for the features after it.
     pub importer: OnceLock<Importer>,
+    pub fleet: fleet::Listening,
 }
 
 /// How the tree is reached from outside.
@@ -100,9 +101,17 @@ pub async fn tree(
         Some(nats) => Some(Cluster::connect(nats, &settings.listen).await?),
         None => None,
     };
-    let (trade, last_zone, accounts, importer) = Default::default();
-    let ground =
-        Ground { settings: settings.clone(), cluster, published: Bell::new(), trade, last_zone, accounts, importer };
+    let (trade, last_zone, accounts, importer, fleet) = Default::default();
+    let ground = Ground {
+        settings: settings.clone(),
+        cluster,
+        published: Bell::new(),
+        trade,
+        last_zone,
+        accounts,
+        importer,
+        fleet,
+    };
     let mut host = Host {
         tree: Tree::new(me().name),
         folder: settings.data.clone(),

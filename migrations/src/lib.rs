@@ -7,10 +7,12 @@
 
 pub mod backup;
 pub mod bulk;
+pub mod changes;
 pub mod copies;
 pub mod database;
 mod ddl;
 pub mod entity;
+pub mod filter;
 pub mod incidents;
 pub mod lease;
 pub mod m20261125_backoffice;
@@ -38,9 +40,13 @@ pub mod m20261225_print;
 pub mod m20261225_restaurant;
 pub mod m20261225_user_stores;
 pub mod m20261225_voids;
+pub mod m20261226_access;
+pub mod m20261226_dispatch;
+pub mod m20261226_fleet;
 pub mod m20261226_offers;
 pub mod m20261226_promotions;
 pub mod m20261226_receipt_days;
+pub mod m20261226_sales_days;
 pub mod m20261226_stock;
 pub mod m20261226_tickets;
 pub mod months;
@@ -48,12 +54,36 @@ pub mod months;
 pub mod scratch;
 pub mod writes;
 
-use sea_orm::{ConnectionTrait, Statement};
+use sea_orm::{ConnectionTrait, QueryResult, Statement, TryGetableMany};
 use sea_orm_migration::prelude::*;
 
 /// A statement for whichever database `on` is. Its values are `$1`, `$2` and so on.
 pub fn sql(on: &impl ConnectionTrait, text: &str, values: impl IntoIterator<Item = Value>) -> Statement {
     Statement::from_sql_and_values(on.get_database_backend(), text, values)
+}
+
+/// PostgreSQL takes no text with a zero in it, and people can send one.
+fn storable(value: Value) -> Value {
+    match value {
+        Value::String(Some(text)) if text.contains('\0') => text.replace('\0', " ").into(),
+        other => other,
+    }
+}
+
+/// Runs a query, and reads each row as a tuple.
+pub async fn rows<T: TryGetableMany>(
+    db: &impl ConnectionTrait,
+    text: &str,
+    values: impl IntoIterator<Item = Value>,
+) -> Result<Vec<T>, DbErr> {
+    let values: Vec<Value> = values.into_iter().map(storable).collect();
+    db.query_all_raw(sql(db, text, values)).await?.iter().map(QueryResult::try_get_many_by_index).collect()
+}
+
+/// Runs a statement, and returns how many rows it changed.
+pub async fn run(db: &impl ConnectionTrait, text: &str, values: impl IntoIterator<Item = Value>) -> Result<u64, DbErr> {
+    let values: Vec<Value> = values.into_iter().map(storable).collect();
+    Ok(db.execute_raw(sql(db, text, values)).await?.rows_affected())
 }
 
 /// The tables of a till: its journal and its outbox.
@@ -111,6 +141,10 @@ impl MigratorTrait for ServerMigrator {
             Box::new(m20261226_promotions::Migration),
             Box::new(m20261226_stock::Migration),
             Box::new(m20261226_receipt_days::Migration),
+            Box::new(m20261226_fleet::Migration),
+            Box::new(m20261226_access::Migration),
+            Box::new(m20261226_dispatch::Migration),
+            Box::new(m20261226_sales_days::Migration),
         ]
     }
 }

@@ -210,7 +210,7 @@ pub async fn run(
         Product::Service => (Some(cafe::Cafe::open(&chain, &store, PACE).await?), None),
         Product::Show => (None, Some(cinema::Cinema::open(&mut chain, &store, PACE).await?)),
     };
-    backoffice::sign_in::first(&own.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
+    access::sign_in::first(&own.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
     let link = LinkSettings::default();
     let door = match nodes::serve_store(STORE_LISTEN, &link, &own, ops_token.clone(), false).await {
         Ok(door) => door,

@@ -14,11 +14,12 @@ use messages::v1::exchange::Intake;
 use migrations::ServerMigrator;
 use migrations::database::{Database, Location};
 use program::feature::{Feature, Grown, Host, Links};
+use runtime::spec::Strategy;
 use scales::ScalesGround;
 use scales::pages::Shelves;
 
 use crate::tree::Ground;
-use crate::{catering, nodes, settings, ticketing};
+use crate::{catering, managing, nodes, settings, ticketing};
 
 /// One row per feature, in the order of the menu and of `--help`.
 pub fn all() -> Vec<Feature<Ground>> {
@@ -30,12 +31,16 @@ pub fn all() -> Vec<Feature<Ground>> {
         Feature::new(ticketing::server).section::<tickets::tree::Settings>("tickets"),
         Feature::after_links(scales),
         Feature::after_links(business_days),
-        Feature::new(|host, _| receipts::grow(host, till::receipt_text::plain)),
+        Feature::new(sales),
+        Feature::new(|host, _| receipts::grow(host, till::receipt_text::plain, None)),
         Feature::new(|_, ground: &Ground| stock::grow_at_store(ground.above.clone())),
         // Its section is read by the line to the head office and by the exchange.
         Feature::new(|_, _| Ok(None)).section::<CatalogueSettings>("catalogue"),
         Feature::new(partners).commands::<ExchangeCommand<AtStore>>().section::<Partners>("exchange"),
         Feature::new(licensing),
+        Feature::new(managing::store::listen),
+        Feature::after_links(managing::store::fleet),
+        Feature::new(|host, _| access::grow(host, true)),
     ]
 }
 
@@ -72,6 +77,12 @@ fn scales(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
 fn business_days(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
     let (store, links) = (ground.parts.store.clone(), links.reference());
     Ok(Some(days::pages(Days { store, database: host.database.clone(), clock: host.clock.clone(), links })))
+}
+
+fn sales(host: &mut Host, _: &Ground) -> Grown {
+    host.tree.group("trade", Strategy::OneForOne).child(backoffice::summing::old_cashiers(host.database.clone()));
+    host.tree.child(backoffice::voids::backfill(host.database.clone()));
+    Ok(Some(backoffice::pages::at_store(host.database.reader.clone(), host.clock.clone())))
 }
 
 fn licensing(host: &mut Host, ground: &Ground) -> Grown {

@@ -15,6 +15,7 @@ pub mod commands;
 pub mod counter;
 pub mod demo;
 pub mod features;
+mod managing;
 pub mod node_thread;
 pub mod nodes;
 pub mod pole;

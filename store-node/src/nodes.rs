@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use access::sign_in::PeopleTable;
 use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
 use backoffice::health::answering;
-use backoffice::sign_in::PeopleTable;
 use chrono::Months;
 use devices::port::Connector;
 use domain::ids::{StoreId, TillId};
@@ -264,7 +264,8 @@ pub async fn serve_store(
     token: OpsToken,
     https: bool,
 ) -> anyhow::Result<SocketAddr> {
-    let ops = OpsState::new(server.node.clone(), token, |_| {}).needing(answering(&server.database));
+    let ops = OpsState::new(server.node.clone(), token, |registry| fleet::register_metrics(&server.site, registry));
+    let ops = ops.needing(answering(&server.database));
     let (acceptor, gate) = (server.accept.clone(), server.gate.clone());
     let (tls, site) = (link.listener(listen, &gate)?, server.site.clone());
     let has_staff_pages = site.ground::<Restaurant>().is_some() || site.ground::<TicketServer>().is_some();

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use access::sign_in::{self, FIRST_NAME};
 use anyhow::Context;
-use backoffice::sign_in::{self, FIRST_NAME};
 use devices::fiscal::{FiscalSettings, Login};
 use devices::port::{PortAddress, connector};
 use devices::sim::shtrih::EmulatorSettings;

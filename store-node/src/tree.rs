@@ -39,9 +39,9 @@ use crate::catering::{self, Catering};
 use crate::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
 use crate::pole::Pole;
 use crate::scanner::Scanner;
-use crate::ticketing;
 use crate::tui::{CashierScreen, ScreenOptions};
 use crate::window::{self, Window};
+use crate::{managing, ticketing};
 
 /// Scans that may wait while a receipt is being fiscalised.
 const TILL_MAILBOX: usize = 64;
@@ -60,7 +60,7 @@ pub async fn till(
     let TillParts { dial, token, credentials, reconnect, screen, product, .. } = parts;
     let (store, number) = (settings.store.clone(), settings.till);
     let me = till_peer(&store, number);
-    let mut tree = Tree::new(me.name.clone());
+    let (mut tree, name) = (Tree::new(me.name.clone()), me.name.clone());
     let http = web::server::grow(&mut tree);
     let outbox_bell = Bell::new();
     if let Some(kept) = parts.kept {
@@ -122,7 +122,8 @@ pub async fn till(
     tree.group("screen", Strategy::RestForOne);
     let (shown, seen) = watch::channel(Arc::new(Window::blank(store, number)));
     let (show, link) = (till.reference(), uplink.reference());
-    let window = Window { show, link, raw, shown, clock, licence: licence.clone(), line: None };
+    let (message, told) = watch::channel(None);
+    let window = Window { told, show, link, raw, shown, clock, licence: licence.clone(), line: None };
     tree.child(ChildSpec::of("screen/window", "window", move || window.clone()));
     // A broken display does not stop anybody.
     if let Some(display) = display {
@@ -142,6 +143,10 @@ pub async fn till(
             }));
         }
     }
+    let (link, orders) = (uplink.reference(), till.reference());
+    let local = managing::till::Till { link, orders, views: seen.clone(), message, database: database.clone() };
+    fleet::grow_at_till(&mut tree, name, Arc::new(local), uplink.reference());
+
     TillNode {
         node: tree.start().await,
         http,
@@ -173,6 +178,8 @@ pub struct Ground {
     pub accounts: Talk,
     /// Takes requests for the head office.
     pub above: ActorRef<Question>,
+    pub link: ActorRef<link::uplink::Status>,
+    pub fleet: fleet::Listening,
     pub shop: watch::Sender<Arc<ShopNow>>,
     /// The items at the prices that are in force here.
     pub items: Arc<PricedItems>,
@@ -230,6 +237,8 @@ pub async fn server(
         tickets,
         accounts,
         above: uplink.reference(),
+        link: uplink.reference(),
+        fleet: fleet::Listening::new(),
         shop: watch::Sender::default(),
         items: PricedItems::new(&host, store.clone()),
     };

@@ -22,7 +22,7 @@ use runtime::spec::StartError;
 use serde::Serialize;
 use till::ShowTill;
 use tokio::sync::watch;
-use tokio::time::MissedTickBehavior;
+use tokio::time::{Instant, MissedTickBehavior};
 
 /// How often the line is checked; the cashier sees its state in minutes.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
@@ -53,6 +53,7 @@ pub struct Window {
     pub show: ActorRef<ShowTill>,
     pub link: ActorRef<Status>,
     pub raw: RawViews,
+    pub(crate) told: watch::Receiver<crate::managing::till::Message>,
     pub shown: watch::Sender<Arc<TillView>>,
     pub clock: Clock,
     pub licence: Option<Keeper>,
@@ -122,6 +123,7 @@ impl Window {
             returns_only: false,
             promotions: Vec::new(),
             due_by_tender: Vec::new(),
+            message: None,
         }
     }
 
@@ -132,6 +134,7 @@ impl Window {
     fn lay_over(&self, view: &TillView) -> TillView {
         let mut view = view.clone();
         view.licence = self.licence.as_ref().and_then(Keeper::notice).map(Box::new);
+        view.message = self.told.borrow().clone().filter(|(_, until)| Instant::now() < *until).map(|(text, _)| text);
         if let Some(line) = &self.line {
             view.server = Light {
                 works: line.connected,

@@ -25,7 +25,7 @@ fn every_route_of_a_restaurant_asks_for_its_right() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(0)).await;
         let (admin, server) = (Visitor::admin(&cafe).await, cafe.chain.store(&cafe.store).expect("it runs").clone());
-        backoffice::sign_in::put(&server.database, "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
+        access::sign_in::put(&server.database, "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
         let analyst = Visitor::sign_in(&admin.at, "analyst", PASSWORD).await.expect("a session");
         let mut reached = Vec::new();
         for (role, visitor) in

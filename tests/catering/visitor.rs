@@ -30,7 +30,7 @@ impl Visitor {
     /// Opens the store's pages, and signs in as their administrator.
     pub(crate) async fn admin_of(chain: &Chain, store: &StoreId) -> Visitor {
         let server = chain.store(store).expect("the store runs");
-        backoffice::sign_in::first(&server.database, Role::StoreAdmin, Some(PASSWORD)).await.expect("an admin");
+        access::sign_in::first(&server.database, Role::StoreAdmin, Some(PASSWORD)).await.expect("an admin");
         let served =
             nodes::serve_store("127.0.0.1:0", &LinkSettings::default(), server, OpsToken::random(), false).await;
         Visitor::sign_in(&format!("http://{}", served.expect("it listens")), "admin", PASSWORD)

@@ -164,7 +164,7 @@ fn programs_publish_and_end_and_an_analyst_only_looks() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         let hq = shop.chain().hq().expect("it runs");
-        backoffice::sign_in::put(hq.database(), "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
+        access::sign_in::put(hq.database(), "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
         let (admin, analyst) = (shop.visitor("admin").await, shop.visitor("analyst").await);
         let promotion = json!({ "name": "Half", "offer": { "off": { "percent": "50" } }, "when": "coupon" });
         let prices = json!({ "name": "Milk", "rows": [{ "item": "MILK", "price": "90.00" }] });

@@ -66,7 +66,7 @@ fn link(page: &str, path: &str) -> String {
 /// The administrators of the head office and of the store.
 async fn browsers(chain: &Chain) -> [Browser; 2] {
     let store = chain.store(&StoreId::new("S1").expect("a code")).expect("it runs");
-    backoffice::sign_in::first(&store.database, Role::StoreAdmin, Some(PASSWORD)).await.expect("an administrator");
+    access::sign_in::first(&store.database, Role::StoreAdmin, Some(PASSWORD)).await.expect("an administrator");
     let at = serve_store("127.0.0.1:0", &LinkSettings::default(), store, OpsToken::random(), false).await;
     [
         Browser::sign_in(chain.hq().expect("it runs").pages_url(), "admin", PASSWORD).await,
@@ -215,7 +215,7 @@ fn an_open_journal_shows_an_import_and_its_oddities_to_those_with_the_right() {
         assert!(browser.shows("/exchange", ">failing<").await.contains("junk.txt: line 1"));
 
         let hq = runner.chain().hq().unwrap();
-        backoffice::sign_in::put(hq.database(), "analyst", Role::HqAnalyst, PASSWORD).await.unwrap();
+        access::sign_in::put(hq.database(), "analyst", Role::HqAnalyst, PASSWORD).await.unwrap();
         let analyst = Browser::sign_in(hq.pages_url(), "analyst", PASSWORD).await;
         assert_eq!(analyst.get(&entry).await.status(), StatusCode::FORBIDDEN);
         assert_eq!(analyst.post(JOURNAL, "do=run").await.status(), StatusCode::FORBIDDEN);

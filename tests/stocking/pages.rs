@@ -33,7 +33,7 @@ fn every_page_opens_in_every_language_and_a_store_sees_only_its_own() {
         enter(&stock, document(Kind::Delivery, "SECRET", at("09:00"), &[("MILK", 5, "777.77")])).await;
         enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("MILK", 5, "50.00")])).await;
         let (store, hq) = (shop.store.clone(), shop.chain().hq().expect("it runs").database().clone());
-        backoffice::sign_in::put(&hq, "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
+        access::sign_in::put(&hq, "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
         let (analyst, mut local) = (shop.visitor("analyst").await, Visitor::admin_of(shop.chain(), &store).await);
         let kinds = ["delivery", "count", "order", "write_off", "transfer", "move", "production", "supplier_return"];
         for kind in kinds {

@@ -1,8 +1,7 @@
-//! Commands for sales reports and for users of the pages.
+//! Commands for sales reports.
 
 mod rebuild;
 mod report;
-mod users;
 
 use std::process::ExitCode;
 
@@ -15,9 +14,6 @@ pub enum TradeCommand {
     Report(report::Report),
     /// Recompute the sums of reports from the receipts, and correct what differs.
     Rebuild(rebuild::Rebuild),
-    /// Manage who may sign in to the pages.
-    #[command(subcommand)]
-    User(users::What),
 }
 
 impl Run for TradeCommand {
@@ -25,7 +21,6 @@ impl Run for TradeCommand {
         match self {
             TradeCommand::Report(command) => report::run(command).await,
             TradeCommand::Rebuild(command) => rebuild::run(command).await,
-            TradeCommand::User(command) => users::run(command).await,
         }?;
         Ok(ExitCode::SUCCESS)
     }

@@ -1,5 +1,6 @@
 //! Pages of the trade: those of the chain at the head office, and the business days of a store.
 
+pub mod day;
 pub mod days;
 mod drill;
 pub mod incidents;
@@ -43,27 +44,42 @@ impl Ground for Trade {
 }
 
 pub fn pages(trade: Trade) -> Pages {
-    Pages::new(&MENU, routes, trade)
+    Pages::new(&MENU, || sales_routes().into_iter().chain(chain_routes()).collect(), trade).described(OPENAPI)
 }
 
-const MENU: [MenuItem; 5] = [
+/// The sales and reports of a store server's own database.
+pub fn at_store(reader: DatabaseConnection, clock: Clock) -> Pages {
+    let trade = Trade { reader, clock, now: watch::Sender::default().subscribe(), compare: None };
+    Pages::new(&MENU[1..4], sales_routes, trade).described(OPENAPI)
+}
+
+const OPENAPI: &str = include_str!("../openapi.json");
+
+static MENU: [MenuItem; 6] = [
     MenuItem { href: overview::PATH, label: "overview-menu", right: ViewOverview },
+    MenuItem { href: day::PATH, label: "day-menu", right: ViewSales },
     MenuItem { href: sales::PATH, label: "sales-menu", right: ViewSales },
     MenuItem { href: reports::PATH, label: "reports-menu", right: ViewSales },
     MenuItem { href: stores::PATH, label: "stores-menu", right: ViewStores },
     MenuItem { href: incidents::PATH, label: "incidents-menu", right: ViewStores },
 ];
 
-fn routes() -> Vec<Guarded> {
+fn sales_routes() -> Vec<Guarded> {
     vec![
-        get(overview::PATH, Some(ViewOverview), |route| route.to(overview::page)).for_stores(),
-        get(overview::LIVE, Some(ViewOverview), |route| route.to(overview::live)).for_stores(),
+        get(day::PATH, Some(ViewSales), |route| route.to(day::page)).for_stores(),
         get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)).for_stores(),
         get("/sales/export", Some(ViewSales), |route| route.to(sales::export)).for_stores(),
         get(reports::PATH, Some(ViewSales), |route| route.to(reports::first)).for_stores(),
         get("/reports/{name}", Some(ViewSales), |route| route.to(reports::page)).for_stores(),
         get("/reports/{name}/export", Some(ViewSales), |route| route.to(reports::export)).for_stores(),
         get("/api/v1/reports/{name}", Some(ViewSales), |route| route.to(reports::export)).for_stores(),
+    ]
+}
+
+fn chain_routes() -> Vec<Guarded> {
+    vec![
+        get(overview::PATH, Some(ViewOverview), |route| route.to(overview::page)).for_stores(),
+        get(overview::LIVE, Some(ViewOverview), |route| route.to(overview::live)).for_stores(),
         get(stores::PATH, Some(ViewStores), |route| route.to(stores::page)).for_stores(),
         post("/stores/compare", Some(OperateNode), |route| route.to(stores::compare)),
         get(stores::LIVE, Some(ViewStores), |route| route.to(stores::live)).for_stores(),

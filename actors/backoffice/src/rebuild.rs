@@ -3,7 +3,7 @@
 //! Each store gets its own transaction, which bounds memory and the time that writers wait. The totals of a month whose
 //! receipts were archived cannot be recomputed, so they are left alone.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{Datelike, Months, NaiveDate};
 use messages::codec::from_body;
@@ -11,15 +11,15 @@ use messages::v1::receipt::Receipt;
 use migrations::database::Database;
 use migrations::entity::{receipt, sales_customer, sales_hour, sales_item, sales_tender, sales_vat};
 use migrations::writes::Writes;
-use sea_orm::sea_query::Expr;
+use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, QueryFilter,
-    QueryOrder, QuerySelect,
+    QueryOrder, QuerySelect, TryGetableMany,
 };
 use uuid::Uuid;
 
 use crate::find_receipt::is_closed;
-use crate::totals::{ItemSums, Sums, Totals};
+use crate::totals::{CashierSums, ItemSums, Sums, Totals};
 
 /// Receipts read at a time.
 const PAGE_ROWS: u64 = 1_000;
@@ -200,7 +200,36 @@ async fn compare(
     let stored =
         rows.map(|row| ((key(row.business_day), row.number, row.asset), sums(row.receipts, row.sales, row.returns, 0)));
     differ("sales_customer", stored.collect(), &totals.customers, rebuilt);
+
+    let columns = ["business_day", "receipts", "sales", "returns", "vat", "unsplit"];
+    let rows: Vec<(NaiveDate, i64, i64, i64, i64, i64)> = read(transaction, "sales_store", &columns, theirs()).await?;
+    let stored = rows.iter().map(|row| (key(row.0), sums(row.1, row.2, row.3, row.4)));
+    differ("sales_store", stored.collect(), &totals.stores, rebuilt);
+
+    // The sums by cashier of a day from before the upgrade are still being made.
+    let unsplit: BTreeSet<NaiveDate> = rows.iter().filter(|row| row.5 != 0).map(|row| row.0).collect();
+    let columns = ["business_day", "operator", "receipts", "sales", "returns", "vat", "discounts", "without_receipt"];
+    let rows = read::<(NaiveDate, String, _, _, _, _, _, _)>(transaction, "sales_cashier", &columns, theirs()).await?;
+    let stored = rows.into_iter().filter(|row| !unsplit.contains(&row.0)).map(|row| {
+        (
+            (key(row.0), row.1),
+            CashierSums { sums: sums(row.2, row.3, row.4, row.5), discounts: row.6, without_receipt: row.7 },
+        )
+    });
+    let mut cashiers = totals.cashiers.clone();
+    cashiers.retain(|((day, _), _), _| !unsplit.contains(day));
+    differ("sales_cashier", stored.collect(), &cashiers, rebuilt);
     Ok(())
+}
+
+async fn read<T: TryGetableMany>(
+    transaction: &DatabaseTransaction,
+    table: &'static str,
+    columns: &[&'static str],
+    of: Condition,
+) -> Result<Vec<T>, DbErr> {
+    let select = Query::select().columns(columns.to_vec()).from(table).cond_where(of).take();
+    transaction.query_all(&select).await?.iter().map(|row| row.try_get_many_by_index()).collect()
 }
 
 fn differ<K: Ord + std::fmt::Debug, V: PartialEq + std::fmt::Debug>(
@@ -222,11 +251,11 @@ fn differ<K: Ord + std::fmt::Debug, V: PartialEq + std::fmt::Debug>(
 }
 
 async fn remove(transaction: &DatabaseTransaction, store: &str, away: &[NaiveDate]) -> Result<(), DbErr> {
-    let theirs = || of_store(store, away);
-    sales_hour::Entity::delete_many().filter(theirs()).exec(transaction).await?;
-    sales_item::Entity::delete_many().filter(theirs()).exec(transaction).await?;
-    sales_tender::Entity::delete_many().filter(theirs()).exec(transaction).await?;
-    sales_customer::Entity::delete_many().filter(theirs()).exec(transaction).await?;
-    sales_vat::Entity::delete_many().filter(theirs()).exec(transaction).await?;
-    Ok(())
+    for table in
+        ["sales_store", "sales_cashier", "sales_hour", "sales_item", "sales_tender", "sales_customer", "sales_vat"]
+    {
+        transaction.execute(Query::delete().from_table(table).cond_where(of_store(store, away))).await?;
+    }
+    // The chain's sums were made from the wrong ones.
+    migrations::run(transaction, "DELETE FROM sales_chain_day", []).await.map(drop)
 }

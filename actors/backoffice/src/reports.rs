@@ -3,13 +3,16 @@
 pub mod audit;
 pub mod cancelled;
 pub mod cash;
+pub mod cashiers;
 pub mod compare;
+pub mod four_way;
 pub(crate) mod gaps;
 pub mod reconcile;
 pub mod returns;
 mod rows;
 pub mod sales;
 pub mod shifts;
+pub(crate) mod sums;
 pub mod voids;
 pub mod weekdays;
 
@@ -131,6 +134,8 @@ pub fn all() -> &'static [Report] {
         reconcile::RECONCILE,
         compare::COMPARE,
         weekdays::WEEKDAYS,
+        cashiers::CASHIERS,
+        four_way::FOUR_WAY,
     ]
 }
 

@@ -8,10 +8,11 @@ use std::collections::BTreeMap;
 use chrono::{NaiveDate, Timelike};
 use domain::receipt::ReceiptKind;
 use domain::receipt::account::MovementKind;
+use domain::receipt::off::{self, OffBy};
 use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
 use domain::word::word_of;
-use messages::v1::receipt::Receipt;
+use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::bulk::{self, Shape};
 use migrations::writes::Writes;
 use sea_orm::{DbErr, Value};
@@ -50,10 +51,21 @@ pub(crate) struct ItemSums {
     pub(crate) sums: Sums,
 }
 
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct CashierSums {
+    pub(crate) sums: Sums,
+    /// Given by hand, on sales.
+    pub(crate) discounts: i64,
+    /// Paid out for returns that name no sale.
+    pub(crate) without_receipt: i64,
+}
+
 type Day = (NaiveDate, String);
 
 #[derive(Debug, Default)]
 pub(crate) struct Totals {
+    pub(crate) stores: BTreeMap<Day, Sums>,
+    pub(crate) cashiers: BTreeMap<(Day, String), CashierSums>,
     pub(crate) hours: BTreeMap<(Day, i64, i64), Sums>,
     pub(crate) items: BTreeMap<(Day, String), ItemSums>,
     pub(crate) tenders: BTreeMap<(Day, String), Sums>,
@@ -76,6 +88,11 @@ pub(crate) fn rate_of_number(number: i64) -> VatRate {
     u32::try_from(number).map_or(VatRate::None, |hundredths| VatRate::Percent { hundredths })
 }
 
+fn by_hand(line: &ReceiptLine) -> i64 {
+    let parts = if line.off.is_empty() { &off::parts_of(line.discount, line.points) } else { &line.off };
+    parts.iter().filter(|part| part.by == OffBy::Hand).map(|part| part.amount.minor()).sum()
+}
+
 impl Totals {
     /// Add a closed receipt whose sums have been checked.
     pub(crate) fn add(&mut self, receipt: &Receipt) {
@@ -84,8 +101,20 @@ impl Totals {
         let vat = receipt.vat.iter().map(|sum| sum.amount.minor()).sum();
         let hour =
             self.hours.entry((day.clone(), i64::from(receipt.till.0), i64::from(receipt.at.hour()))).or_default();
-        hour.receipts += 1;
-        hour.add(kind, total, vat);
+        let cashier = self.cashiers.entry((day.clone(), receipt.operator.0.clone())).or_default();
+        for sums in [hour, &mut cashier.sums, self.stores.entry(day.clone()).or_default()] {
+            sums.receipts += 1;
+            sums.add(kind, total, vat);
+        }
+        match kind {
+            ReceiptKind::Sale => {
+                cashier.discounts += receipt.lines.iter().filter(|line| !line.voided).map(by_hand).sum::<i64>()
+            }
+            ReceiptKind::Return if receipt.of.is_none() && receipt.of_fiscal.is_none() => {
+                cashier.without_receipt += total
+            }
+            ReceiptKind::Return => {}
+        }
 
         let mut turnover: BTreeMap<i64, (i64, i64)> = BTreeMap::new();
         for line in receipt.lines.iter().filter(|line| !line.voided) {
@@ -150,6 +179,15 @@ impl Totals {
 
     /// Add these sums to the tables.
     pub(crate) async fn write(self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
+        // First, because a store's row is the lock of its sums by cashier.
+        let mut rows: Vec<Value> = Vec::new();
+        for ((day, store), sums) in self.stores {
+            rows.extend([day.into(), store.into()]);
+            rows.extend([sums.receipts, sums.sales, sums.returns, sums.vat].map(Value::from));
+        }
+        bulk::add(writes, &SALES_STORE, rows).await?;
+        write_cashiers(writes, self.cashiers).await?;
+
         let mut rows: Vec<Value> = Vec::new();
         for (((day, store), till, hour), sums) in self.hours {
             rows.extend([day.into(), store.into(), till.into(), hour.into()]);
@@ -190,6 +228,25 @@ impl Totals {
     }
 }
 
+pub(crate) async fn write_cashiers(
+    writes: &mut Writes<'_>,
+    cashiers: BTreeMap<(Day, String), CashierSums>,
+) -> Result<(), DbErr> {
+    let mut rows: Vec<Value> = Vec::new();
+    for (((day, store), operator), CashierSums { sums, discounts, without_receipt }) in cashiers {
+        rows.extend([day.into(), store.into(), operator.into()]);
+        rows.extend([sums.receipts, sums.sales, sums.returns, sums.vat, discounts, without_receipt].map(Value::from));
+    }
+    bulk::add(writes, &SALES_CASHIER, rows).await
+}
+
+const SALES_STORE: Shape =
+    Shape::sums("sales_store", &["business_day", "store"], &["receipts", "sales", "returns", "vat"]);
+const SALES_CASHIER: Shape = Shape::sums(
+    "sales_cashier",
+    &["business_day", "store", "operator"],
+    &["receipts", "sales", "returns", "vat", "discounts", "without_receipt"],
+);
 const SALES_HOUR: Shape =
     Shape::sums("sales_hour", &["business_day", "store", "till", "hour"], &["receipts", "sales", "returns", "vat"]);
 

@@ -10,6 +10,7 @@ pub mod items;
 pub mod people;
 mod staff;
 pub mod till_settings;
+mod undo;
 
 use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
@@ -49,7 +50,7 @@ impl Ground for Catalogue {
 }
 
 pub fn pages(catalogue: Catalogue) -> Pages {
-    Pages::new(&MENU, routes, catalogue)
+    Pages::new(&MENU, routes, catalogue).described(include_str!("../openapi.json"))
 }
 
 const MENU: [MenuItem; 3] = [
@@ -65,6 +66,8 @@ fn routes() -> Vec<Guarded> {
         get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(catalogue::item)).for_stores(),
         get(items::PATH, Some(ChangeCatalogue), |route| route.to(items::page)),
         post(items::PATH, Some(ChangeCatalogue), |route| route.to(items::save)),
+        post("/catalogue/undo", Some(ChangeCatalogue), |route| route.to(undo::item_or_settings)),
+        post("/tills/people/undo", Some(ChangePeople), |route| route.to(undo::cashier)).for_stores(),
         get(people::PATH, Some(ChangePeople), |route| route.to(people::page)).for_stores(),
         get(people::PERSON, Some(ChangePeople), |route| route.to(people::person)).for_stores(),
         post(people::PERSON, Some(ChangePeople), |route| route.to(people::change)).for_stores(),

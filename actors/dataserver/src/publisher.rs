@@ -8,6 +8,7 @@ mod blocks;
 pub(crate) mod due;
 pub mod edits;
 pub(crate) mod imports;
+pub mod log;
 pub(crate) mod operators;
 mod settings;
 
@@ -52,6 +53,8 @@ pub struct CataloguePublisher {
     ports: PublisherPorts,
     datasets: BTreeMap<&'static str, DatasetState>,
     preview: imports::Waiting,
+    /// In whose name the current request was made.
+    who: String,
 }
 
 #[derive(Clone, Copy, Debug, Default, Serialize)]
@@ -69,7 +72,12 @@ pub struct PublisherState {
 
 impl CataloguePublisher {
     pub fn new(ports: PublisherPorts) -> CataloguePublisher {
-        CataloguePublisher { ports, datasets: BTreeMap::new(), preview: imports::Waiting::default() }
+        CataloguePublisher {
+            ports,
+            datasets: BTreeMap::new(),
+            preview: imports::Waiting::default(),
+            who: String::new(),
+        }
     }
 }
 
@@ -151,6 +159,12 @@ impl CataloguePublisher {
 
     async fn write(&self, dataset: &'static str, change: Change) -> Result<Written, DbErr> {
         let transaction = self.ports.database.begin().await?;
+        let keys = match &change {
+            Change::PutItems(items) => items.iter().map(|item| item.code.0.clone()).collect(),
+            Change::Put(rows) => rows.iter().map(|(key, _)| key.clone()).collect(),
+            Change::Remove(keys) => keys.clone(),
+        };
+        let before = log::Before::read(&transaction, dataset, keys).await?;
         let written = match change {
             Change::PutItems(items) => {
                 let now = self.ports.clock.now();
@@ -160,6 +174,7 @@ impl CataloguePublisher {
             Change::Put(rows) => rows::put(&transaction, dataset, rows).await?,
             Change::Remove(keys) => rows::remove(&transaction, dataset, keys).await?,
         };
+        before.log(&transaction, &self.who, self.ports.clock.now_ms()).await?;
         transaction.commit().await?;
         Ok(written)
     }

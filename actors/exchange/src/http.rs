@@ -1,32 +1,20 @@
 //! Calls to a partner over HTTP or HTTPS. Redirects are not followed, so credentials go only where the settings say.
 
-use std::path::Path;
-use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
-use bytes::Bytes;
 use data_encoding::BASE64;
-use http_body_util::{BodyExt, Full, Limited};
+use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;
-use hyper::header::{AUTHORIZATION, HOST, USER_AGENT};
-use hyper::{Method, Request, Response, StatusCode, Uri};
-use hyper_util::rt::TokioIo;
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName};
-use rustls::{ClientConfig, RootCertStore};
+use hyper::{Method, Response, StatusCode, Uri};
+use program::http::Connection;
 use tokio::io::AsyncWriteExt;
-use tokio::net::TcpStream;
-use tokio_rustls::TlsConnector;
-use tokio_util::either::Either;
-use tokio_util::task::AbortOnDropHandle;
 
 use crate::batch::Batch;
 use crate::journal::one_line;
-use crate::partner::{Partner, blocking};
+use crate::partner::Partner;
 use crate::settings::Address;
 
-const TLS_FAILED: &str = "TLS failed (a private certificate needs `ca_file`, the host as subjectAltName, and CA:FALSE)";
 const ANSWER_BYTES_MAX: usize = 1 << 20;
 /// For a whole download or upload. The partner's timeout limits each pause in it.
 pub(crate) const TRANSFER_WITHIN: Duration = Duration::from_secs(3_600);
@@ -108,52 +96,14 @@ async fn call(
     url: &str,
     headers: &[(&str, &str)],
     body: Vec<u8>,
-) -> anyhow::Result<(Response<Incoming>, AbortOnDropHandle<hyper::Result<()>>)> {
-    let (uri, settings) = (parse(url)?, &partner.settings);
-    let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
-    let mut request = Request::builder()
-        .method(method)
-        .uri(format!("{}{query}", uri.path()))
-        .header(HOST, uri.authority().map_or("", |authority| authority.as_str()))
-        .header(USER_AGENT, concat!("OpenStore/", env!("CARGO_PKG_VERSION")));
-    if let Some(user) = &settings.remote_user {
+) -> anyhow::Result<(Response<Incoming>, Connection)> {
+    let settings = &partner.settings;
+    let basic = settings.remote_user.as_ref().map(|user| {
         let pair = format!("{user}:{}", settings.remote_password.as_deref().unwrap_or_default());
-        request = request.header(AUTHORIZATION, format!("Basic {}", BASE64.encode(pair.as_bytes())));
-    } else if let Some(token) = &settings.remote_token {
-        request = request.header(AUTHORIZATION, format!("Bearer {token}"));
-    }
-    let request = headers.iter().fold(request, |request, (name, value)| request.header(*name, *value));
-    let request = request.body(Full::new(Bytes::from(body)))?;
-
-    let (host, is_tls) = (uri.host().unwrap_or_default().trim_matches(['[', ']']), uri.scheme_str() == Some("https"));
-    let port = uri.port_u16().unwrap_or(if is_tls { 443 } else { 80 });
-    let socket = TcpStream::connect((host, port)).await.context("cannot connect")?;
-    let stream = if is_tls {
-        let ca_file = settings.ca_file.clone();
-        let connector = blocking(move || tls(ca_file.as_deref())).await?;
-        Either::Left(connector.connect(ServerName::try_from(host.to_owned())?, socket).await.context(TLS_FAILED)?)
-    } else {
-        Either::Right(socket)
-    };
-    // Some old servers expect header names in their usual case.
-    let handshake = hyper::client::conn::http1::Builder::new().title_case_headers(true).handshake(TokioIo::new(stream));
-    let (mut sender, connection) = handshake.await?;
-    let connection = AbortOnDropHandle::new(tokio::spawn(connection));
-    Ok((sender.send_request(request).await?, connection))
-}
-
-fn tls(ca_file: Option<&Path>) -> anyhow::Result<TlsConnector> {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(match ca_file {
-        Some(file) => CertificateDer::pem_file_iter(file)
-            .and_then(Iterator::collect::<Result<Vec<_>, _>>)
-            .with_context(|| format!("cannot read {}", file.display()))?,
-        None => rustls_native_certs::load_native_certs().certs,
+        format!("Basic {}", BASE64.encode(pair.as_bytes()))
     });
-    ensure!(!roots.is_empty(), "no trusted certificates were found: check `ca_file`");
-    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
-        .with_safe_default_protocol_versions()?
-        .with_root_certificates(roots)
-        .with_no_client_auth();
-    Ok(Arc::new(config).into())
+    let credentials = basic.or_else(|| settings.remote_token.as_ref().map(|token| format!("Bearer {token}")));
+    let headers: Vec<_> =
+        credentials.iter().map(|it| ("authorization", it.as_str())).chain(headers.iter().copied()).collect();
+    program::http::call(method, &parse(url)?, &headers, body, settings.ca_file.clone()).await
 }

@@ -268,6 +268,11 @@ pub struct Looking(pub oneshot::Receiver<bool>);
 #[rtype(result = "()")]
 pub struct CompareDatasets;
 
+/// The same for one node, which has to reconnect for it. Sender: operators. Answer: whether it was linked. Repeat: yes.
+#[derive(Clone, Debug, actix::Message)]
+#[rtype(result = "bool")]
+pub struct ComparePeer(pub String);
+
 /// Retry a batch of parked documents, in order for each till. Sender: operators, and this actor for the next batch.
 /// Answer: the result, or the database error. Repeat: yes.
 #[derive(Clone, Copy, Debug, actix::Message)]
@@ -354,6 +359,17 @@ impl Handle<CompareDatasets> for Downlinks {
             source.look_again();
             self.wiring.datasets_bell.ring();
         }
+    }
+}
+
+impl Handle<ComparePeer> for Downlinks {
+    async fn handle(&mut self, ComparePeer(peer): ComparePeer, _: &Scope<Downlinks>) -> bool {
+        let mut sessions = self.sessions.borrow_mut();
+        let Some(live) = sessions.live.get(&peer) else { return false };
+        live.stop.cancel();
+        // A session whose peer was compared with another generation compares at once.
+        sessions.compared.insert(peer, u64::MAX);
+        true
     }
 }
 

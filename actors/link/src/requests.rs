@@ -53,6 +53,8 @@ pub const CLAIM_USES: u32 = 19;
 pub const STORE_TIME: u32 = 20;
 /// A store passes a visit to its stock pages on to the head office. The stock feature defines both bodies.
 pub const STOCK_PAGE: u32 = 21;
+/// A node reports its state and gets its orders. The fleet feature defines both bodies.
+pub const NODE_REPORT: u32 = 22;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));

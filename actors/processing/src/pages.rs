@@ -11,6 +11,7 @@ mod customers;
 mod gift;
 mod import;
 mod lists;
+mod log;
 mod refused;
 mod requests;
 mod statement;
@@ -24,6 +25,7 @@ use domain::ids::OperatorNumber;
 use domain::ledger::TransferId;
 use domain::loyalty::TierNow;
 use futures_util::future::BoxFuture;
+use migrations::database::Database;
 use runtime::clock::Clock;
 use serde::Deserialize;
 use web::forms::{Choice, Field, Filled, Kind, text};
@@ -57,6 +59,8 @@ pub struct Accounts {
     /// Tiers follow from what was bought, which the trade knows.
     pub tier: Tier,
     pub uploads: Uploads,
+    /// Has the log of changes.
+    pub log: Database,
 }
 
 impl Ground for Accounts {
@@ -66,7 +70,7 @@ impl Ground for Accounts {
 }
 
 pub fn pages(accounts: Accounts) -> Pages {
-    Pages::new(&MENU, routes, accounts)
+    Pages::new(&MENU, routes, accounts).described(api::OPENAPI)
 }
 
 const PATH: &str = "/accounts";

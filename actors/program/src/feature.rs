@@ -104,7 +104,7 @@ impl Host {
                 *pages = grow(self, node, &links)?;
             }
         }
-        let pages = pages.into_iter().flatten().chain([web::ops::menu_entry()]).collect();
+        let pages = pages.into_iter().flatten().chain([web::openapi::pages(), web::ops::menu_entry()]).collect();
         Ok((links, Site::new(name, self.clock.clone(), pages)))
     }
 

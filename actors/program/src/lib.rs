@@ -4,5 +4,6 @@
 
 pub mod commands;
 pub mod feature;
+pub mod http;
 pub mod office;
 pub mod settings;

@@ -7,6 +7,7 @@ mod records;
 use std::collections::BTreeSet;
 
 use chrono::{NaiveDateTime, TimeDelta, Timelike};
+use domain::prices::PriceDocument;
 use domain::promotion::{Groups, ID_MAX};
 use domain::validation::Mistake;
 use domain::{mistake, require};
@@ -14,6 +15,7 @@ use link::bell::Bell;
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::promotions::{GROUPS_KEY, PROMOTIONS};
+use migrations::changes;
 use migrations::database::Database;
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, FromQueryResult};
@@ -225,7 +227,7 @@ impl Book {
         &self,
         transaction: &DatabaseTransaction,
         who: &str,
-        action: &str,
+        action: &'static str,
         before: Option<&R>,
         record: &R,
         state: State,
@@ -248,7 +250,7 @@ impl Book {
         transaction: &DatabaseTransaction,
         (kind, id): (&str, i64),
         who: &str,
-        action: &str,
+        action: &'static str,
         before: &Value,
         after: &Value,
     ) -> Result<(), DbErr> {
@@ -270,7 +272,12 @@ impl Book {
             action.into(),
             changes.to_string().into(),
         ];
-        transaction.execute_raw(sql(transaction, text, values)).await.map(drop)
+        transaction.execute_raw(sql(transaction, text, values)).await?;
+        let area = if kind == PriceDocument::KIND { "prices" } else { "promotions" };
+        let (name, fields) =
+            (after["name"].as_str().unwrap_or(kind).to_owned(), changes.as_object().cloned().unwrap_or_default());
+        let change = changes::Change { area, subject: id.to_string(), name, store: String::new(), action, fields };
+        changes::write(transaction, who, self.clock.now_ms(), [change]).await
     }
 }
 

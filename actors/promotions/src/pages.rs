@@ -45,7 +45,7 @@ impl Ground for Book {
 }
 
 pub(crate) fn pages(book: Book) -> Pages {
-    Pages::new(&MENU, routes, book)
+    Pages::new(&MENU, routes, book).described(include_str!("../openapi.json"))
 }
 
 fn routes() -> Vec<Guarded> {

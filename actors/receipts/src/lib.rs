@@ -1,14 +1,16 @@
 //! Finds stored receipts and shows them, at the head office and at a store server.
 //!
-//! Must never: write anything, or read more than a bounded number of receipts for one request.
+//! Must never: change anything, or read more than a bounded number of receipts for one request.
 
+mod api;
 mod list;
 mod search;
 mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
+use futures_util::future::BoxFuture;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::{OPERATORS, Operator};
 use messages::v1::receipt::Receipt;
@@ -18,10 +20,11 @@ use runtime::clock::Clock;
 use sea_orm::{DatabaseConnection, DbErr};
 use web::address::escaped;
 use web::page::{Ground, Page};
+use web::refusal::Refusal;
 use web::rights::{Right, ViewSales};
-use web::routes::{Guarded, get};
+use web::routes::{Guarded, get, post};
 use web::site::{MenuItem, Pages};
-use web::texts::{Texts, Words};
+use web::texts::{Language, Texts, Words};
 
 static TEXTS: LazyLock<Texts> = web::locales!("receipts.ftl");
 const PATH: &str = "/receipts";
@@ -30,8 +33,12 @@ const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "menu-receipts", righ
 /// Lays a receipt out as a till does. Takes the name of who prints it, and the number of the copy.
 pub type Print = fn(&ReceiptText, &Receipt, String, Option<u32>) -> Vec<String>;
 
+/// Queues a mail. Takes the language of a refusal, the address as it was typed, the subject and the text.
+pub type Mail = Arc<dyn Fn(Language, String, String, String) -> BoxFuture<'static, Result<(), Refusal>> + Send + Sync>;
+
 #[derive(Clone)]
 struct Archive {
+    mail: Option<Mail>,
     reader: DatabaseConnection,
     clock: Clock,
     print: Print,
@@ -45,12 +52,9 @@ impl Ground for Archive {
 
 type Reader = Page<ViewSales, Archive>;
 
-pub fn grow(host: &mut Host, print: Print) -> Grown {
-    Ok(Some(Pages::new(
-        &MENU,
-        routes,
-        Archive { reader: host.database.reader.clone(), clock: host.clock.clone(), print },
-    )))
+pub fn grow(host: &mut Host, print: Print, mail: Option<Mail>) -> Grown {
+    let archive = Archive { reader: host.database.reader.clone(), clock: host.clock.clone(), print, mail };
+    Ok(Some(Pages::new(&MENU, routes, archive).described(include_str!("../openapi.json"))))
 }
 
 fn routes() -> Vec<Guarded> {
@@ -58,6 +62,9 @@ fn routes() -> Vec<Guarded> {
     vec![
         get(PATH, right, |route| route.to(list::page)).for_stores(),
         get("/receipts/{store}/{till}/{sequence}", right, |route| route.to(view::page)).for_stores(),
+        post("/receipts/{store}/{till}/{sequence}", right, |route| route.to(view::mail)).for_stores(),
+        get("/api/v1/receipts/{store}/{till}/{sequence}", right, |route| route.to(api::receipt)).for_stores(),
+        post("/api/v1/receipts/{store}/{till}/{sequence}/mail", right, |route| route.to(api::mail)).for_stores(),
     ]
 }
 

@@ -33,7 +33,7 @@ const AROUND: TimeDelta = TimeDelta::minutes(5);
 /// Goods that the list names of each receipt.
 const NAMED_MAX: usize = 3;
 /// Fields that are shown only when they are in use, as after a link from a report.
-const RARE: [&str; 3] = ["shift", "hour", "vat"];
+const RARE: [&str; 4] = ["shift", "hour", "vat", "group"];
 
 fn given<T>(query: &Filled, name: &str, read: impl FnOnce(&str) -> Result<T, Mistake>) -> Result<Option<T>, Mistake> {
     let typed = Some(text(query, name)).filter(|text| !text.is_empty());
@@ -70,6 +70,7 @@ fn read(query: &Filled, today: NaiveDate) -> Result<(Wanted, Position), Mistake>
         customer: given(query, "customer", |text| Ok(text.to_owned()))?,
         tender: TenderKind::ALL.iter().copied().find(|kind| kind.name() == text(query, "tender")),
         vat: given(query, "vat", |text| text.parse().or_else(|_| cell::vat(text)))?,
+        group: given(query, "group", |text| Ok(text.to_owned()))?,
         ..Wanted::default()
     };
     let before_ms = text(query, "before").parse().unwrap_or(i64::MAX);

@@ -57,6 +57,8 @@ pub(crate) struct Wanted {
     pub(crate) customer: Option<String>,
     pub(crate) tender: Option<TenderKind>,
     pub(crate) vat: Option<VatRate>,
+    /// As it was when the item was sold.
+    pub(crate) group: Option<String>,
 }
 
 /// Where a search starts: at the receipts of `day` that are before `before_ms`.
@@ -121,7 +123,7 @@ impl Wanted {
     /// Texts are stored as they are, so a body without them need not be decoded.
     fn may_be_in(&self, body: &[u8]) -> bool {
         let code = if let Some(Goods::Code(code)) = &self.goods { Some(code) } else { None };
-        [code, self.card.as_ref(), self.customer.as_ref()]
+        [code, self.card.as_ref(), self.customer.as_ref(), self.group.as_ref()]
             .into_iter()
             .flatten()
             .all(|text| memmem::find(body, text.as_bytes()).is_some())
@@ -153,6 +155,7 @@ impl Wanted {
             && self.card.as_ref().is_none_or(|end| proofs.any(|proof| proof.card.ends_with(end)))
             && self.tender.is_none_or(|kind| receipt.tenders.iter().any(|tender| tender.tender == kind))
             && self.vat.is_none_or(|rate| lines().any(|line| line.vat_rate == rate))
+            && (self.group.is_none() || lines().any(|line| line.group == self.group))
             && (self.goods.is_none() || lines().any(is_goods))
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use actix_web::HttpResponse;
-use actix_web::web::{Path, Query};
+use actix_web::web::{Form as Sent, Path, Query};
 use askama::Template;
 use domain::money::Money;
 use domain::receipt::off::{self, Off, OffBy};
@@ -15,11 +15,11 @@ use migrations::entity::receipt::{Column, Entity};
 use migrations::entity::{audit, returned_line};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
-use web::address::escaped;
-use web::forms::{Filled, text};
+use web::address::{escaped, with_query};
+use web::forms::{Field, Filled, Form, Kind, button, text};
 use web::refusal::Refusal;
 use web::report::{Rows, Table};
-use web::sheet::{Section, Sheet};
+use web::sheet::{Section, Sheet, Told, seen_at};
 use web::texts::Words;
 
 use crate::{PATH, Reader, Staff, address, label, number};
@@ -34,25 +34,76 @@ struct Slip {
     is_alone: bool,
 }
 
-pub(crate) async fn page(
-    page: Reader,
-    path: Path<(String, u32, i64)>,
-    query: Query<Filled>,
-) -> Result<HttpResponse, Refusal> {
-    let (store, till, sequence) = path.into_inner();
-    page.visitor.require_store(&store)?;
+/// The store, the till and the receipt's number there.
+pub(crate) type Number = (String, u32, i64);
+
+/// The receipt with its stored kind.
+pub(crate) async fn find(page: &Reader, (store, till, sequence): &Number) -> Result<(String, Receipt), Refusal> {
+    page.visitor.require_store(store)?;
     let row =
-        Entity::find().filter(Column::Store.eq(store.replace('\0', "/"))).filter(Column::Till.eq(i64::from(till)));
-    let row = row.filter(Column::Sequence.eq(sequence)).one(&page.reader).await.map_err(Refusal::failed)?;
+        Entity::find().filter(Column::Store.eq(store.replace('\0', "/"))).filter(Column::Till.eq(i64::from(*till)));
+    let row = row.filter(Column::Sequence.eq(*sequence)).one(&page.reader).await.map_err(Refusal::failed)?;
     let row = row.ok_or_else(Refusal::no_such_page)?;
-    let receipt: Receipt = from_body(&row.body).map_err(Refusal::failed)?;
-    if text(&query, "format") == "json" {
+    Ok((row.kind, from_body(&row.body).map_err(Refusal::failed)?))
+}
+
+fn title(page: &Reader, kind: &str, receipt: &Receipt) -> String {
+    format!("{} {}", page.words.word(kind), number(receipt.store.as_str(), receipt.till.0, receipt.sequence))
+}
+
+async fn shown(page: &Reader, number: &Number, query: &Filled, told: Told) -> Result<HttpResponse, Refusal> {
+    let (kind, receipt) = find(page, number).await?;
+    if text(query, "format") == "json" {
         return Ok(HttpResponse::Ok().json(receipt));
     }
-    let sections =
-        sections(&page, &receipt, &row.kind, !text(&query, "copy").is_empty()).await.map_err(Refusal::failed)?;
-    let title = format!("{} {}", page.words.word(&row.kind), number(&store, till, sequence));
-    page.draw_sheet(&title, PATH, &Sheet { sections, ..Sheet::default() })
+    let sections = sections(page, &receipt, &kind, !text(query, "copy").is_empty()).await.map_err(Refusal::failed)?;
+    page.draw_sheet(&title(page, &kind, &receipt), PATH, &Sheet { told, sections, ..Sheet::default() })
+}
+
+pub(crate) async fn page(page: Reader, number: Path<Number>, query: Query<Filled>) -> Result<HttpResponse, Refusal> {
+    shown(&page, &number, &query, Told::done((text(&query, "done") == "mail").then(|| page.say("mail-queued")))).await
+}
+
+pub(crate) async fn mail(
+    page: Reader,
+    number: Path<Number>,
+    Sent(sent): Sent<Filled>,
+) -> Result<HttpResponse, Refusal> {
+    match send(&page, &number, text(&sent, "to")).await {
+        Ok(()) => Ok(seen_at(&format!("{}?done=mail", address(&number.0, number.1, number.2)))),
+        Err(refusal) => shown(&page, &number, &Filled::new(), Told::refused(refusal, sent)).await,
+    }
+}
+
+/// Mails the receipt as it was printed.
+pub(crate) async fn send(page: &Reader, number: &Number, to: &str) -> Result<(), Refusal> {
+    let (kind, receipt) = find(page, number).await?;
+    let mail = page.mail.as_ref().ok_or_else(|| Refusal::against_rules(page.say("mail-not-set-up")))?;
+    if !is_printed(&kind) {
+        return Err(Refusal::against_rules(page.say("mail-never-printed")));
+    }
+    let lines = printed(page, &receipt, None).await.map_err(Refusal::failed)?;
+    mail(page.visitor.language, to.to_owned(), title(page, &kind, &receipt), lines.join("\n")).await
+}
+
+/// A receipt that was cancelled or parked was never printed, and must not look like a sale.
+fn is_printed(kind: &str) -> bool {
+    matches!(kind, "sale" | "return")
+}
+
+/// A copy has a number, and names who printed it.
+async fn printed(page: &Reader, receipt: &Receipt, copy: Option<u32>) -> Result<Vec<String>, DbErr> {
+    let own = format!("{}/{}", ReceiptText::NAME, receipt.store);
+    let mut settings: BTreeMap<String, ReceiptText> =
+        by_keys(&page.reader, TILL_SETTINGS, [&own, ReceiptText::NAME]).await?;
+    let settings = settings.remove(&own).or(settings.remove(ReceiptText::NAME)).unwrap_or_default();
+    let staff = Staff::of(&page.reader, [receipt.operator.0.as_str()]).await?;
+    let cashier = if copy.is_some() {
+        &page.visitor.name
+    } else {
+        staff.0.get(&receipt.operator.0).unwrap_or(&receipt.operator.0)
+    };
+    Ok((page.print)(&settings, receipt, cashier.clone(), copy))
 }
 
 async fn sections(page: &Reader, receipt: &Receipt, kind: &str, is_copy: bool) -> Result<Vec<Section>, DbErr> {
@@ -66,18 +117,10 @@ async fn sections(page: &Reader, receipt: &Receipt, kind: &str, is_copy: bool) -
         .map(|it| it.approver.0.as_str())
         .chain(noted.iter().filter_map(|it| it.approver.as_deref()));
     let staff = Staff::of(&page.reader, approvers.chain([receipt.operator.0.as_str()])).await?;
-    // A receipt that was cancelled or parked was never printed, and must not look like a sale.
-    let mut slip = matches!(kind, "sale" | "return").then(|| Section::new(words.say("as-printed")));
+    let mut slip = is_printed(kind).then(|| Section::new(words.say("as-printed")));
     if let Some(slip) = &mut slip {
-        let own = format!("{}/{}", ReceiptText::NAME, receipt.store);
-        let mut settings: BTreeMap<String, ReceiptText> =
-            by_keys(&page.reader, TILL_SETTINGS, [&own, ReceiptText::NAME]).await?;
-        let settings = settings.remove(&own).or(settings.remove(ReceiptText::NAME)).unwrap_or_default();
-        // A copy names who printed it.
-        let cashier = staff.0.get(&receipt.operator.0).unwrap_or(&receipt.operator.0);
-        let cashier = if is_copy { &page.visitor.name } else { cashier }.clone();
         let copy = u32::try_from(noted.iter().filter(|it| it.kind == "reprinted").count() + 1).ok().filter(|_| is_copy);
-        let drawn = Slip { lines: (page.print)(&settings, receipt, cashier, copy), is_alone: is_copy }.render();
+        let drawn = Slip { lines: printed(page, receipt, copy).await?, is_alone: is_copy }.render();
         slip.html = drawn.map_err(|error| DbErr::Custom(error.to_string()))?;
         if is_copy {
             slip.links.push((words.say("go-back"), here));
@@ -85,9 +128,14 @@ async fn sections(page: &Reader, receipt: &Receipt, kind: &str, is_copy: bool) -
         }
         slip.note = words.say("as-printed-note");
         slip.links.push((words.say("print-again"), format!("{here}?copy=yes")));
+        let form = Form::post(words.say("mail-title"), &here, vec![button("mail", words.say("mail-send"))]);
+        slip.forms
+            .extend(page.mail.as_ref().map(|_| form.fields(vec![Field::new("to", words.say("mail-to"), Kind::Text)])));
     }
     let mut about = Section::new(words.say("about"));
     (about.facts, about.links) = (facts(words, receipt, &staff), related(page, receipt).await?);
+    let own = number(receipt.store.as_str(), receipt.till.0, receipt.sequence);
+    about.links.extend(page.link("steps", with_query("/nodes/trace", [("receipt", own.as_str())])));
     about.links.push(("JSON".to_owned(), format!("{here}?format=json")));
     let tables = [
         ("lines", lines(words, receipt)),

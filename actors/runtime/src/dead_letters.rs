@@ -44,6 +44,11 @@ impl DeadLetters {
         self.kept.lock().map(|kept| kept.total).unwrap_or(0)
     }
 
+    /// Forgets the letters that are kept, and returns their number. The total stays.
+    pub fn put_away(&self) -> usize {
+        self.kept.lock().map(|mut kept| std::mem::take(&mut kept.newest).len()).unwrap_or(0)
+    }
+
     /// The newest, oldest first.
     pub fn newest(&self) -> Vec<DeadLetter> {
         self.kept.lock().map(|kept| kept.newest.iter().cloned().collect()).unwrap_or_default()

@@ -22,6 +22,7 @@ pub mod claim;
 pub mod clock;
 pub mod dead_letters;
 pub mod disk;
+pub mod events;
 pub mod files;
 pub mod host;
 pub mod logging;

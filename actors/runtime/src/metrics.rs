@@ -29,7 +29,10 @@ struct NodeMetrics(Node);
 
 type Read = fn(&Counts) -> u64;
 
-const GAUGES: [(&str, &str, Read); 4] = [
+const GAUGES: [(&str, &str, Read); 5] = [
+    ("actor_mailbox_oldest_age_seconds", "How long the oldest message has waited", |counts| {
+        counts.oldest_age().as_secs()
+    }),
     ("actor_up", "1 if the actor takes messages", |counts| u64::from(counts.status().takes_messages())),
     ("actor_mailbox_depth", "Messages waiting", |counts| u64::try_from(counts.depth()).unwrap_or(u64::MAX)),
     ("actor_mailbox_oldest_age_milliseconds", "How long the oldest message has waited", |counts| {

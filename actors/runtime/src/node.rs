@@ -2,8 +2,8 @@
 
 use std::collections::{HashMap, VecDeque};
 use std::rc::Rc;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use actix::Message;
@@ -14,6 +14,7 @@ use tokio::time::Instant;
 
 use crate::actor::{Actor, Handle};
 use crate::dead_letters::DeadLetters;
+use crate::events::Events;
 use crate::panics;
 use crate::reference::ActorRef;
 use crate::slot::Slot;
@@ -36,6 +37,7 @@ pub struct Tree {
     groups: Vec<Group>,
     index: HashMap<String, usize>,
     dead_letters: DeadLetters,
+    started: Arc<OnceLock<Node>>,
 }
 
 /// A child that has its place in the tree, whether it runs yet or not.
@@ -68,7 +70,13 @@ impl Tree {
             groups: Vec::new(),
             index: HashMap::new(),
             dead_letters: DeadLetters::default(),
+            started: Arc::default(),
         }
+    }
+
+    /// For a child that watches its own node. It is set when all children have started.
+    pub fn node(&self) -> Arc<OnceLock<Node>> {
+        self.started.clone()
     }
 
     /// Begin a group; the children that follow belong to it.
@@ -113,14 +121,18 @@ impl Tree {
         panics::install_hook();
         let degraded = Arc::new(AtomicBool::new(false));
         let counted: Vec<Counted> = self.entries.iter().map(|entry| entry.about.clone()).collect();
-        let Tree { name, entries, groups, index, dead_letters } = self;
+        let Tree { name, entries, groups, index, dead_letters, started } = self;
+        let events = Events::default();
+        events.note("node_started", "", "", "");
+        let (own, shown) = (events.clone(), degraded.clone());
         let supervisor =
-            Supervisor { name: name.clone(), entries, groups, index, degraded: degraded.clone(), leaving: false }
+            Supervisor { name: name.clone(), entries, groups, index, degraded: shown, events: own, leaving: false }
                 .start();
         for index in 0..counted.len() {
             supervisor.send(Launch { index, plan: 0 }).await.ok();
         }
-        Node { name: name.into(), supervisor, counted: counted.into(), dead_letters, degraded, since: Instant::now() }
+        let (name, counted, since) = (name.into(), counted.into(), Instant::now());
+        started.get_or_init(|| Node { name, supervisor, counted, dead_letters, events, degraded, since }).clone()
     }
 }
 
@@ -141,6 +153,7 @@ pub struct Node {
     supervisor: Addr<Supervisor>,
     counted: Arc<[Counted]>,
     dead_letters: DeadLetters,
+    events: Events,
     degraded: Arc<AtomicBool>,
     since: Instant,
 }
@@ -191,6 +204,10 @@ impl Node {
         &self.dead_letters
     }
 
+    pub fn events(&self) -> &Events {
+        &self.events
+    }
+
     pub fn counted(&self) -> &[Counted] {
         &self.counted
     }
@@ -203,6 +220,11 @@ impl Node {
     pub async fn order(&self, path: &str, order: Order) -> Result<(), NoSuchActor> {
         let gone = NoSuchActor { path: path.to_owned() };
         self.supervisor.send(Give { path: path.to_owned(), order }).await.unwrap_or(Err(gone))
+    }
+
+    /// An order that is kept as an event.
+    pub async fn order_by(&self, path: &str, order: Order, who: &str, why: &str) -> Result<(), NoSuchActor> {
+        self.order(path, order).await.inspect(|()| self.events.note(order.into(), path, who, why))
     }
 
     /// Watch the messages of one actor, at most `rate` a second, until the receiver is dropped. A newer tap ends this

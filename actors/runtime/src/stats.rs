@@ -144,6 +144,10 @@ impl Stats {
         self.counts().generation
     }
 
+    pub fn restarts(&self) -> u64 {
+        self.counts().restarts
+    }
+
     pub fn panics(&self) -> u64 {
         self.counts().panics
     }

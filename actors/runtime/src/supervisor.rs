@@ -23,6 +23,7 @@ use futures_util::future::join_all;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
+use crate::events::Events;
 use crate::host::{Control, Mode, Wanted};
 use crate::node::{ChildView, Counted, NodeView};
 use crate::spec::{Restart, Strategy};
@@ -58,7 +59,8 @@ pub(crate) struct Up {
 }
 
 /// An operator's order to one child.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(prefix = "ordered_", serialize_all = "snake_case")]
 pub enum Order {
     Restart,
     Stop,
@@ -130,6 +132,7 @@ pub(crate) struct Supervisor {
     pub(crate) groups: Vec<Group>,
     pub(crate) index: HashMap<String, usize>,
     pub(crate) degraded: Arc<AtomicBool>,
+    pub(crate) events: Events,
     pub(crate) leaving: bool,
 }
 
@@ -193,6 +196,12 @@ impl Handler<Down> for Supervisor {
         if self.leaving {
             return;
         }
+        let (kind, why) = match &message.cause {
+            Cause::Panicked(text) => ("actor_failed", text.as_str()),
+            Cause::NotStarted(text) => ("actor_not_started", text.as_str()),
+            Cause::HostLost => ("actor_failed", "lost with its mailbox"),
+        };
+        self.events.note(kind, &message.path, "", why);
         // A new host must not reuse the start permission of the lost one.
         let host_lost = matches!(message.cause, Cause::HostLost);
         if host_lost {
@@ -380,6 +389,8 @@ impl Supervisor {
             };
             if together && self.entries[index].group == group && self.entries[index].is_to_live() {
                 if index != failed {
+                    let [path, cause] = [index, failed].map(|index| &self.entries[index].about.path);
+                    self.events.note("restarted_with", path, "", cause);
                     self.take_down(index, Status::Restarting, context);
                 }
                 batch.push(index);
@@ -395,6 +406,7 @@ impl Supervisor {
         let attempts = u32::try_from(group.restarted_at.len()).unwrap_or(u32::MAX);
         let delay = group.backoff.delay(attempts.saturating_sub(1));
         tracing::error!(group = %group.path, give_up, "group failed: its children restart too often");
+        self.events.note(if give_up { "group_given_up" } else { "group_failed" }, &group.path, "", "");
         let mut batch = Vec::new();
         for child in 0..self.entries.len() {
             if self.entries[child].group == index && self.entries[child].is_to_live() {
@@ -431,6 +443,7 @@ impl Supervisor {
             if group.state != GroupState::Running && children.all(|entry| entry.heard == Heard::Up) {
                 group.state = GroupState::Running;
                 tracing::info!(group = %group.path, "group has recovered");
+                self.events.note("group_recovered", &group.path, "", "");
             }
         }
         let degraded = self.groups.iter().any(|group| group.state != GroupState::Running);
@@ -446,6 +459,9 @@ impl Supervisor {
             let status = stats.status();
             if status != entry.last_shown && matches!(status, Status::Busy | Status::Stuck) {
                 tracing::warn!(actor = entry.about.path, status = status.as_str(), "actor is slow to handle a message");
+            }
+            if status != entry.last_shown && status == Status::Stuck {
+                self.events.note("actor_stuck", &entry.about.path, "", "");
             }
             entry.last_shown = status;
         }

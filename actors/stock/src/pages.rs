@@ -105,7 +105,7 @@ views! {
 
 pub(crate) fn pages(desk: Desk) -> Pages {
     let routes = if matches!(desk, Desk::Here(_)) { routes } else { store_routes };
-    Pages::new(&MENU, routes, desk)
+    Pages::new(&MENU, routes, desk).described(include_str!("../openapi.json"))
 }
 
 fn routes() -> Vec<Guarded> {

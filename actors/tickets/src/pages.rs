@@ -48,7 +48,7 @@ impl Ground for TicketServer {
 }
 
 pub fn pages(server: TicketServer) -> Pages {
-    Pages::new(&MENU, routes, server)
+    Pages::new(&MENU, routes, server).described(include_str!("../openapi.json"))
 }
 
 fn routes() -> Vec<Guarded> {

@@ -111,7 +111,7 @@ impl Till {
         match command {
             Do::SignOn { operator, pin } => books.sign_on(operator, pin).await,
             Do::SignOff => books.sign_off().await,
-            Do::Lock { break_ } => books.lock(break_).await,
+            Do::Lock { break_ } => books.lock(break_, String::new()).await,
             Do::Scan { data, quantity } => self.scan(data, quantity).await,
             Do::Weigh { data, tare } => self.weigh(data, tare).await,
             Do::RepeatLast => self.repeat_last().await,

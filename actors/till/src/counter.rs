@@ -21,6 +21,7 @@ pub(crate) mod fiscal;
 pub(crate) mod light;
 pub(crate) mod paper;
 pub(crate) mod terminal;
+mod totals;
 
 /// Why the till waits for its device.
 #[derive(Clone, Debug, PartialEq, Eq)]

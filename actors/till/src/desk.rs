@@ -13,7 +13,7 @@ use domain::rights::Grant;
 use domain::shift::Shift;
 use domain::tender::TenderKind;
 use domain::word::word_of;
-use messages::v1::document::{CashKind, Pieces};
+use messages::v1::document::{CashKind, DeviceTotals, Pieces};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -198,6 +198,9 @@ pub struct Begun {
     /// Cash in the device's drawer register.
     pub drawer: Money,
     pub at: DateTime<FixedOffset>,
+    /// Only for the close of a shift.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub devices: Option<Box<DeviceTotals>>,
 }
 
 /// Wrong PINs in a row.

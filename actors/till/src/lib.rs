@@ -57,6 +57,7 @@ pub mod receipt_text;
 pub mod records;
 mod recovery;
 mod refunds;
+mod remote;
 mod returns;
 mod saga;
 mod selling;
@@ -76,6 +77,7 @@ pub use counter::light::FiscalLight;
 pub use desk::Record;
 pub use participants::{Answer, Moment, Participant, TellEnds};
 pub use recovery::TillRestore;
+pub use remote::RemoteOrder;
 pub use settings::{
     COMMAND_DEADLINE, Counter, DeviceFactory, ParticipantFactory, PrinterFactory, SagaStep, ScaleFactory, StepHook,
     TerminalFactory, TillPorts, TillSettings, TrainingGround, UnknownOperators, ViewSender, views,

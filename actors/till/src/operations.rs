@@ -145,13 +145,36 @@ pub(crate) async fn close_shift(
         Record::GrantUsed(grant) => Some(grant.approver.clone()),
         _ => None,
     });
-    // The shift closes all the same: the shop must go on selling.
-    if let Err(error) = records::verify_shift(&books.database).await {
-        let note = books.audit(AuditKind::JournalBroken, "journal".to_owned(), error.to_string());
-        books.commit(Changes::default().noting(note)).await?;
-    }
+    check_journal(books).await?;
     books.commit_if_any(permitted).await?;
     begin(books, devices, Operation::CloseShift { counted, pieces, not_counted, approver }).await
+}
+
+/// The shift closes all the same: the shop must go on selling.
+async fn check_journal(books: &mut Books) -> Result<(), TillError> {
+    let Err(error) = records::verify_shift(&books.database).await else { return Ok(()) };
+    let note = books.audit(AuditKind::JournalBroken, "journal".to_owned(), error.to_string());
+    books.commit(Changes::default().noting(note)).await
+}
+
+/// On the order of an administrator who is elsewhere. Nobody counts the drawer.
+pub(crate) async fn close_remotely(
+    books: &mut Books,
+    devices: &mut Devices,
+    by: String,
+) -> Result<TillReply, TillError> {
+    let counted = books.shift()?.cash_expected();
+    if books.receipt().is_some() {
+        return Err(refused(Refusal::ReceiptOpen));
+    }
+    if books.desk().unsettled.is_some() {
+        return Err(refused(Refusal::PaymentParked));
+    }
+    check_journal(books).await?;
+    let note = books.audit(AuditKind::Approved, Right::CloseShift.name().to_owned(), by);
+    books.commit(Changes::default().noting(note)).await?;
+    begin(books, devices, Operation::CloseShift { counted, pieces: Vec::new(), not_counted: true, approver: None })
+        .await
 }
 
 pub(crate) async fn count(books: &mut Books, counted: Counted) -> Result<TillReply, TillError> {
@@ -195,8 +218,14 @@ pub(crate) async fn open_drawer(
 
 async fn begin(books: &mut Books, devices: &mut Devices, operation: Operation) -> Result<TillReply, TillError> {
     let baseline = fiscal::baseline(&mut *devices.fiscal).await.map_err(device_says)?;
-    let drawer = devices.fiscal.totals().await.map_err(device_says)?.cash_in_drawer;
-    let begun = Begun { operation, baseline, drawer, at: books.now() };
+    let counted = devices.fiscal.totals().await.map_err(device_says)?;
+    let totals = match operation {
+        Operation::CloseShift { .. } => {
+            Some(Box::new(devices.totals(books, (&baseline.device, baseline.last_document), &counted).await))
+        }
+        _ => None,
+    };
+    let begun = Begun { operation, baseline, drawer: counted.cash_in_drawer, at: books.now(), devices: totals };
     books.commit(Changes::of(vec![Record::DeviceBegun(begun)])).await?;
     finish_operation(books, devices).await
 }
@@ -273,6 +302,7 @@ async fn end_operation(
                 pieces,
                 not_counted,
                 approver,
+                devices: begun.devices,
             }))
         }
     };

@@ -2,6 +2,7 @@
 
 use domain::ids::ReceiptId;
 use domain::journal::{self, Broken, Entry, Head};
+use domain::receipt::Event;
 use messages::codec::from_body;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
@@ -76,6 +77,44 @@ async fn verify_after(database: &Database, mut head: Head) -> Result<Head, Journ
 /// Up to `limit` entries of the journal from number `from` on.
 pub async fn journal(database: &Database, from: u64, limit: u64) -> Result<Vec<Entry>, DbErr> {
     store::entries(&database.reader, from, limit).await
+}
+
+/// The last `limit` entries before number `before`, oldest first.
+pub async fn journal_before(database: &Database, before: u64, limit: u64) -> Result<Vec<Entry>, DbErr> {
+    let last: Vec<Option<i64>> = migrations::rows(&database.reader, "SELECT MAX(seq) FROM journal", []).await?;
+    let before = before.min(last.into_iter().flatten().next().unwrap_or(0).unsigned_abs() + 1);
+    let from = before.saturating_sub(limit);
+    Ok(journal(database, from, limit).await?.into_iter().filter(|entry| entry.sequence < before).collect())
+}
+
+/// The entries from the opening of a receipt to its end, `limit` at most. Empty if the journal no longer has them.
+pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec<Entry>, DbErr> {
+    // Receipts open in the order of their numbers, so the journal can be bisected.
+    let opening = "SELECT seq FROM journal WHERE seq >= $1 AND kind = $2 ORDER BY seq LIMIT 1";
+    let (mut low, mut high) = (0, journal_before(database, u64::MAX, 1).await?.pop().map_or(0, |last| last.sequence));
+    while low <= high {
+        let middle = low.midpoint(high);
+        let values = [middle.cast_signed().into(), "receipt_opened".into()];
+        let found = migrations::rows::<i64>(&database.reader, opening, values).await?.pop().map(i64::unsigned_abs);
+        let first = journal(database, found.unwrap_or(high + 1), u64::from(found.is_some())).await?.pop();
+        match first.as_ref().map(record).transpose()?.zip(found) {
+            Some((Record::Receipt(Event::Opened(it)), at)) if it.sequence < sequence => low = at + 1,
+            Some((Record::Receipt(Event::Opened(it)), at)) if it.sequence == sequence => {
+                let mut entries = journal(database, at, limit).await?;
+                let is_end = |entry: &Entry| {
+                    matches!(
+                        record(entry),
+                        Ok(Record::Receipt(Event::Closed { .. } | Event::Cancelled { .. } | Event::Parked { .. }))
+                    )
+                };
+                entries.truncate(entries.iter().position(is_end).map_or(entries.len(), |end| end + 1));
+                return Ok(entries);
+            }
+            _ if middle == 0 => break,
+            _ => high = middle - 1,
+        }
+    }
+    Ok(Vec::new())
 }
 
 /// Decodes an entry.

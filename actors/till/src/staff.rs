@@ -56,10 +56,10 @@ impl Books {
         Ok(TillReply::default())
     }
 
-    pub(crate) async fn lock(&mut self, break_: bool) -> Result<TillReply, TillError> {
+    pub(crate) async fn lock(&mut self, break_: bool, reason: String) -> Result<TillReply, TillError> {
         self.signed_on()?;
         let word = if break_ { "break" } else { "locked" };
-        let note = self.audit(AuditKind::Locked, word.to_owned(), String::new());
+        let note = self.audit(AuditKind::Locked, word.to_owned(), reason);
         self.commit(Changes::of(vec![Record::Locked { at: self.now(), break_ }]).noting(note)).await?;
         Ok(TillReply::default())
     }

@@ -107,6 +107,7 @@ impl Till {
             returns_only: desk.returns_only,
             promotions: self.promotion_names(),
             due_by_tender: self.due_by_tender(),
+            message: None,
         }
     }
 }

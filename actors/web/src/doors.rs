@@ -17,7 +17,7 @@ use sha2::{Digest, Sha256};
 
 use crate::password;
 use crate::refusal::Refusal;
-use crate::rights::{Right, Role, Stores};
+use crate::rights::{Right, Role, Scopes, Stores};
 use crate::texts::Language;
 use crate::throttle::Throttle;
 
@@ -33,15 +33,21 @@ pub struct Visitor {
     pub name: String,
     pub role: Role,
     pub stores: Stores,
+    pub scopes: Scopes,
     /// Chosen, or asked for by the browser.
     pub language: Language,
 }
 
 impl Visitor {
+    /// With all the rights of the role, in English.
+    pub fn new(name: String, role: Role, stores: Stores) -> Visitor {
+        Visitor { name, role, stores, scopes: Scopes::default(), language: Language::En }
+    }
+
     /// Whatever their role, a visitor who is bound to stores has at most a store administrator's rights: the other
     /// rights act on the whole chain.
     pub fn may(&self, right: Right) -> bool {
-        self.role.may(right) && (self.stores.is_all() || Role::StoreAdmin.may(right))
+        self.role.may(right) && self.scopes.has(right) && (self.stores.is_all() || Role::StoreAdmin.may(right))
     }
 
     /// Refuses with 403 if `store` is not one of the visitor's.
@@ -74,6 +80,10 @@ pub struct Machine {
 /// Where people and sessions are kept. The error is a sentence.
 pub trait People: Send + Sync + 'static {
     fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Person>, String>>;
+    /// Whether the person has no second factor, or `code` is its current one and was not used before.
+    fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, String>>;
+    /// Whose token this is, if it was issued on the pages and has not expired.
+    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Visitor>, String>>;
     fn open_session(
         &self,
         token_hash: [u8; 32],
@@ -121,8 +131,12 @@ impl Doors {
         Doors { people: Arc::new(people), tokens: tokens.into(), cookie, https, throttle: Arc::default() }
     }
 
-    /// The cookie of a new session, if name and password are right.
-    pub async fn sign_in(&self, request: &HttpRequest, name: &str, password: &str) -> Result<Cookie<'static>, Refusal> {
+    /// The cookie of a new session, if name, password and the code of a second factor are right.
+    pub async fn sign_in(
+        &self,
+        request: &HttpRequest,
+        [name, password, code]: [&str; 3],
+    ) -> Result<Cookie<'static>, Refusal> {
         let from = request.peer_addr().map(|address| address.ip().to_string()).unwrap_or_default();
         let name: String = name.trim().chars().take(NAME_CHARS_MAX).collect();
         let keys = [format!("{name}@{from}"), format!("@{from}")];
@@ -138,7 +152,18 @@ impl Doors {
             tracing::warn!(name = %name, from = %from, "wrong name or password");
             return Err(Refusal::wrong_password());
         };
-        keys.iter().for_each(|key| self.throttle.right(key));
+        // Whoever knows the password could guess codes from many addresses, so these tries count by name.
+        let of_name = format!("code {name}");
+        let wait = self.throttle.wait(&of_name);
+        if !wait.is_zero() {
+            return Err(Refusal::too_many_tries(wait.as_secs() + 1));
+        }
+        if !self.people.passes_second_factor(&person.name, code).await.map_err(Refusal::failed)? {
+            self.throttle.wrong(&of_name);
+            tracing::warn!(name = %name, from = %from, "wrong code of a second factor");
+            return Err(Refusal::wrong_code());
+        }
+        keys.iter().chain([&of_name]).for_each(|key| self.throttle.right(key));
         let token = random_token();
         let now_ms = Clock::system().now_ms();
         let lasts_ms = i64::try_from(SESSION_LASTS.as_millis()).unwrap_or(0);
@@ -169,13 +194,10 @@ impl Doors {
     pub async fn visitor(&self, request: &HttpRequest) -> Result<Option<Visitor>, Refusal> {
         if let Some(token) = bearer(request) {
             let hash = hash_of(token);
-            let found = self.tokens.iter().find(|known| known.hash == hash);
-            return Ok(found.map(|known| Visitor {
-                name: known.name.clone(),
-                role: known.role,
-                stores: known.stores.clone(),
-                language: Language::En,
-            }));
+            return match self.tokens.iter().find(|known| known.hash == hash) {
+                Some(known) => Ok(Some(Visitor::new(known.name.clone(), known.role, known.stores.clone()))),
+                None => self.people.of_token(hash, Clock::system().now_ms()).await.map_err(Refusal::failed),
+            };
         }
         let Some(token) = request.cookie(self.cookie) else { return Ok(None) };
         let now_ms = Clock::system().now_ms();
@@ -193,11 +215,12 @@ pub(crate) fn bearer(request: &HttpRequest) -> Option<&str> {
 }
 
 /// Tokens are random, so one round of SHA-256 is enough; comparing hashes tells a guesser nothing about a token.
-fn hash_of(token: &str) -> [u8; 32] {
+pub fn hash_of(token: &str) -> [u8; 32] {
     Sha256::digest(token.as_bytes()).into()
 }
 
-pub(crate) fn random_token() -> String {
+/// 256 random bits, in hex.
+pub fn random_token() -> String {
     let bytes: [u8; TOKEN_BYTES] = rand::rng().random();
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -42,6 +42,8 @@ pub enum Kind {
     /// A percentage; in JSON, hundredths of a per cent.
     Percent,
     Text,
+    /// Hidden as it is typed, and never shown again.
+    Password,
     /// A search box.
     Search,
     /// A calendar day, sent as 2026-01-31.
@@ -131,7 +133,8 @@ pub fn text<'a>(filled: &'a Filled, name: &str) -> &'a str {
     filled.iter().find(|(known, _)| known == name).map_or("", |(_, text)| text.trim())
 }
 
-fn texts<'a>(filled: &'a Filled, name: &'a str) -> impl Iterator<Item = &'a str> {
+/// Every value that was sent under this name.
+pub fn texts<'a>(filled: &'a Filled, name: &'a str) -> impl Iterator<Item = &'a str> {
     filled.iter().filter(move |(known, _)| known == name).map(|(_, text)| text.trim())
 }
 
@@ -225,7 +228,7 @@ fn value<'a>(field: &Field, filled: &'a Filled) -> Result<Value, Unusable<'a>> {
             hundredths.ok_or(("form-not-percent", given))?.into()
         }
         Kind::Day => given.parse::<chrono::NaiveDate>().map_err(|_| ("form-not-day", given))?.to_string().into(),
-        Kind::Text | Kind::Search | Kind::Moment => given.into(),
+        Kind::Text | Kind::Password | Kind::Search | Kind::Moment => given.into(),
         Kind::Texts => lines(given).map(Value::from).collect(),
         Kind::Area => given.replace("\r\n", "\n").into(),
         Kind::Choice(choices) => match choices.iter().find(|choice| choice.value == given) {
@@ -343,6 +346,7 @@ fn draw_field<'a>(field: &'a Field, value: &'a str, filled: &Filled) -> Drawn<'a
         Kind::Amount | Kind::Price | Kind::Percent => drawn.control = "decimal",
         Kind::Limit => drawn.control = "limit",
         Kind::Text => (),
+        Kind::Password => (drawn.control, drawn.value) = ("password", ""),
         Kind::Search => drawn.control = "search",
         Kind::Day => drawn.control = "day",
         Kind::Moment => drawn.control = "moment",

@@ -29,7 +29,9 @@ async fn admitted(request: &HttpRequest, right: Right, is_for_stores: bool) -> R
     match doors.visitor(request).await.map_err(told)? {
         None => Err(told(Refusal::sign_in_needed(request))),
         Some(visitor) if visitor.may(right) && (is_for_stores || visitor.stores.is_all()) => Ok(visitor),
-        Some(visitor) if visitor.role.may(right) => Err(told(Refusal::other_stores(&visitor))),
+        Some(visitor) if visitor.role.may(right) && visitor.scopes.has(right) => {
+            Err(told(Refusal::other_stores(&visitor)))
+        }
         Some(visitor) => {
             tracing::warn!(name = %visitor.name, right = %right, path = request.path(), "right missing");
             Err(told(Refusal::right_missing(&visitor, right)))
@@ -45,6 +47,10 @@ pub async fn needs<Body: MessageBody>(
     next: Next<Body>,
 ) -> Result<ServiceResponse<EitherBody<Body>>, Error> {
     match admitted(request.request(), right, is_for_stores).await {
+        // PostgreSQL takes no text with a zero in it.
+        Ok(_) if request.path().starts_with(crate::refusal::API) && request.uri().to_string().contains("%00") => {
+            Ok(turned_away(request, Refusal::bad_request("The address cannot be used: it has a zero byte.").as_json()))
+        }
         Ok(visitor) => {
             request.extensions_mut().insert(visitor);
             Ok(next.call(request).await?.map_into_left_body())
@@ -56,11 +62,14 @@ pub async fn needs<Body: MessageBody>(
     }
 }
 
-/// A waiter or an usher who types the store's address, or signs in there, may not see its first page.
+/// A waiter, an usher or a user with few rights may not see the first page.
 async fn own_first_page(request: &HttpRequest) -> Option<&'static str> {
     let site = request.app_data::<web::Data<Site>>().filter(|_| request.path() == "/")?;
     let visitor = request.app_data::<web::Data<Doors>>()?.visitor(request).await.ok()??;
-    site.menu(&visitor).first().map(|(page, _)| *page).filter(|_| visitor.role == Role::Waiter)
+    site.menu(&visitor)
+        .first()
+        .map(|(page, _)| *page)
+        .filter(|_| visitor.role == Role::Waiter || visitor.scopes != Default::default())
 }
 
 /// For the whole server: changes come only from this site's own pages, or from a machine with a token (WB-3).

@@ -22,6 +22,7 @@ pub mod guard;
 pub mod headers;
 pub mod layout;
 pub mod live;
+pub mod openapi;
 pub mod ops;
 pub mod page;
 pub mod password;

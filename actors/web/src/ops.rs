@@ -21,6 +21,7 @@ use serde_json::json;
 
 pub use self::access::{OpsToken, WeakToken};
 pub use self::page::menu_entry;
+use crate::forms::{Filled, text};
 use runtime::node::{ChildView, Node};
 use runtime::supervisor::Order;
 
@@ -67,6 +68,7 @@ pub fn configure(config: &mut web::ServiceConfig, state: OpsState) {
                 .route("", web::get().to(page::show))
                 .route("/tree", web::get().to(tree))
                 .route("/links", web::get().to(links))
+                .route("/events", web::get().to(events))
                 .route("/dead-letters", web::get().to(dead_letters))
                 .route("/tap/{path:.+}", web::get().to(tap::show))
                 .route("/sign-out", web::post().to(access::sign_out))
@@ -75,6 +77,7 @@ pub fn configure(config: &mut web::ServiceConfig, state: OpsState) {
 }
 
 const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+const PLAIN_METRICS: &str = "text/plain; version=0.0.4; charset=utf-8";
 /// Children of these kinds are the node's links; their state tells cursors, lag and credit.
 const LINK_KINDS: [&str; 2] = ["uplink", "downlinks"];
 
@@ -99,12 +102,31 @@ async fn links(state: web::Data<OpsState>) -> HttpResponse {
     }
 }
 
-async fn metrics(state: web::Data<OpsState>) -> HttpResponse {
+async fn metrics(request: HttpRequest, state: web::Data<OpsState>) -> HttpResponse {
     let mut text = String::new();
+    let accepted = request.headers().get(header::ACCEPT).map_or(&[][..], |accepted| accepted.as_bytes());
     match prometheus_client::encoding::text::encode(&mut text, &state.registry) {
+        Ok(()) if accepted.starts_with(b"text/plain") => {
+            HttpResponse::Ok().content_type(PLAIN_METRICS).body(plain(&text))
+        }
         Ok(()) => HttpResponse::Ok().content_type(OPEN_METRICS).body(text),
         Err(_) => HttpResponse::InternalServerError().json(json!({ "error": "The metrics could not be written." })),
     }
+}
+
+/// Prometheus's older format, in which a counter is described under its full name. It allows only base units.
+fn plain(open_metrics: &str) -> String {
+    let counters: Vec<_> =
+        open_metrics.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.strip_suffix(" counter")).collect();
+    let line = |line: &str| match line.strip_prefix("# ").and_then(|rest| rest.split(' ').nth(1)) {
+        Some(name) if counters.contains(&name) => line.replacen(name, &format!("{name}_total"), 1) + "\n",
+        _ => format!("{line}\n"),
+    };
+    open_metrics.lines().filter(|line| *line != "# EOF" && !line.contains("_milliseconds")).map(line).collect()
+}
+
+async fn events(state: web::Data<OpsState>) -> HttpResponse {
+    json_answer(&json!({ "events": state.node.events().after(0) }))
 }
 
 async fn dead_letters(state: web::Data<OpsState>) -> HttpResponse {
@@ -114,8 +136,15 @@ async fn dead_letters(state: web::Data<OpsState>) -> HttpResponse {
 
 async fn order(request: HttpRequest, state: web::Data<OpsState>, target: web::Path<(String, String)>) -> HttpResponse {
     let (path, name) = target.into_inner();
+    let from = request.peer_addr().map(|address| format!(" ({})", address.ip())).unwrap_or_default();
+    let query =
+        web::Query::<Filled>::from_query(request.query_string()).map(web::Query::into_inner).unwrap_or_default();
     let done = match name.parse::<Order>() {
-        Ok(order) => state.node.order(&path, order).await.map_err(|error| error.to_string()),
+        Ok(order) => state
+            .node
+            .order_by(&path, order, &format!("ops_token{from}"), text(&query, "why"))
+            .await
+            .map_err(|error| error.to_string()),
         Err(error) => Err(error.to_string()),
     };
     match (done, access::wants_page(&request)) {

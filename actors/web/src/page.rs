@@ -100,6 +100,17 @@ impl<R, G: Ground> Page<R, G> {
         sheet.answer(&self.site.frame(title, here, &self.visitor))
     }
 
+    /// A sheet whose live tables are kept fresh from the address `live`.
+    pub fn draw_live_sheet(&self, title: &str, here: &str, live: &str, sheet: &Sheet) -> Result<HttpResponse, Refusal> {
+        sheet.answer(&Frame { live: Some(live), ..self.site.frame(title, here, &self.visitor) })
+    }
+
+    /// The label and address of a link to another feature's page, if this node has it and the visitor may follow it.
+    pub fn link(&self, label: &str, address: String) -> Option<(String, String)> {
+        let path = address.split('?').next().unwrap_or_default();
+        self.site.leads_to(path, &self.visitor).then(|| (self.say(label), address.clone()))
+    }
+
     /// The stream that keeps a page fresh.
     pub fn stream<T, F>(&self, state: watch::Receiver<T>, draw: F) -> Result<HttpResponse, Refusal>
     where

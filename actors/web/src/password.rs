@@ -30,7 +30,7 @@ pub fn hash(password: &str) -> Result<String, PasswordError> {
 }
 
 /// Whether the password is right. Without a stored hash it takes just as long and returns false.
-pub(crate) fn is_right(password: &str, stored: Option<&str>) -> bool {
+pub fn is_right(password: &str, stored: Option<&str>) -> bool {
     if password.chars().count() > PASSWORD_CHARS_MAX {
         return false;
     }

@@ -45,7 +45,8 @@ pub struct Refusal {
 }
 
 /// Paths with this prefix are answered in JSON.
-const API: &str = "/api/";
+pub(crate) const API: &str = "/api/";
+const WRONG_CODE: &str = "refusal-wrong-code";
 
 impl Refusal {
     fn new(status: StatusCode, code: &'static str, text: impl Into<String>) -> Refusal {
@@ -64,12 +65,20 @@ impl Refusal {
     }
 
     pub fn right_missing(visitor: &Visitor, right: Right) -> Refusal {
-        let args = vec![("name", visitor.name.clone()), ("id", format!("{right:?}")), ("right", right.to_string())];
+        let args = vec![("name", visitor.name.clone()), ("id", right.id().to_owned()), ("right", right.to_string())];
         Refusal::of_kit(StatusCode::FORBIDDEN, "OS-1002", args)
     }
 
     pub fn wrong_password() -> Refusal {
         Refusal::of_kit(StatusCode::UNAUTHORIZED, "OS-1003", Vec::new())
+    }
+
+    pub fn wrong_code() -> Refusal {
+        Refusal { key: Some(WRONG_CODE), ..Refusal::wrong_password() }
+    }
+
+    pub(crate) fn asks_for_code(&self) -> bool {
+        self.key == Some(WRONG_CODE)
     }
 
     pub fn too_many_tries(wait_s: u64) -> Refusal {

@@ -32,9 +32,17 @@ impl Role {
                 Right::ViewCatalogue,
                 Right::ViewAccounts,
                 Right::ViewStock,
+                Right::KeepOwnAccount,
             ],
             Role::HqAdmin => EVERY_RIGHT,
-            Role::Operator => &[Right::ViewOverview, Right::ViewStores, Right::OperateScales, Right::OperateNode],
+            Role::Operator => &[
+                Right::ViewOverview,
+                Right::ViewStores,
+                Right::OperateScales,
+                Right::OperateTills,
+                Right::OperateNode,
+                Right::KeepOwnAccount,
+            ],
             Role::StoreAdmin => &[
                 Right::ViewOverview,
                 Right::ViewSales,
@@ -51,6 +59,9 @@ impl Role {
                 Right::ManageTickets,
                 Right::ViewStock,
                 Right::KeepStock,
+                Right::OperateTills,
+                Right::ManageUsers,
+                Right::KeepOwnAccount,
             ],
             Role::Shop => &[Right::ViewAccounts, Right::UseAccounts],
             Role::Waiter => &[Right::ServeGuests, Right::AdmitGuests],
@@ -116,6 +127,24 @@ impl fmt::Display for Stores {
     }
 }
 
+/// The rights to which a role is narrowed for one user or token. The default narrows nothing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Scopes {
+    denied: u64,
+}
+
+impl Scopes {
+    /// Only the rights with these ids.
+    pub fn only<'a>(ids: impl IntoIterator<Item = &'a str>) -> Scopes {
+        let allowed = ids.into_iter().filter_map(|id| EVERY_RIGHT.iter().find(|right| right.id() == id));
+        Scopes { denied: !allowed.fold(0, |bits, right| bits | 1 << *right as u32) }
+    }
+
+    pub fn has(self, right: Right) -> bool {
+        self.denied & 1 << right as u32 == 0
+    }
+}
+
 /// A right as a type, so that a handler's signature says what it needs.
 pub trait Needed: 'static {
     const RIGHT: Right;
@@ -130,6 +159,18 @@ macro_rules! rights {
         }
 
         const EVERY_RIGHT: &[Right] = &[$(Right::$name),*];
+
+        impl Right {
+            /// As it is stored: "ViewSales".
+            pub fn id(self) -> &'static str {
+                match self { $(Right::$name => stringify!($name),)* }
+            }
+
+            /// In the visitor's language.
+            pub fn said(self, words: &crate::texts::Words) -> String {
+                words.with("right-name", [("id", self.id().into()), ("right", self.to_string().into())])
+            }
+        }
 
         impl fmt::Display for Right {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -186,5 +227,11 @@ rights! {
     KeepStock: "keep stock",
     /// Change suppliers, recipes and margin rules; close periods.
     ManageStock: "manage stock",
+    /// Send orders to tills; acknowledge and silence alarms.
+    OperateTills: "operate tills",
+    /// Only users and tokens whose rights and stores are among the visitor's own.
+    ManageUsers: "manage users",
+    /// Change one's own password and second factor.
+    KeepOwnAccount: "keep own account",
     OperateNode: "operate the node",
 }

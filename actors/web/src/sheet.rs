@@ -24,6 +24,8 @@ pub struct Section {
     pub html: String,
     /// The address to which a form sends a table file as it is. At most one on a page.
     pub upload: Option<String>,
+    /// Views of the section: a label, an address, and whether it is the one shown.
+    pub switch: Vec<(String, String, bool)>,
     pub filter: Option<Form>,
     pub facts: Vec<(String, String)>,
     pub table: Option<Table>,
@@ -44,6 +46,11 @@ impl Section {
     #[must_use]
     pub fn note(self, note: impl Into<String>) -> Section {
         Section { note: note.into(), ..self }
+    }
+
+    /// A section that is just this table, under its caption.
+    pub fn of(table: Table) -> Section {
+        Section { title: table.caption.clone(), table: Some(table), ..Section::default() }
     }
 
     /// Adds the table; a row's link is on its first cell. `empty` is shown if there are no rows.

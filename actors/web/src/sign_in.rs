@@ -28,6 +28,8 @@ pub struct Form {
     next: String,
     name: String,
     password: String,
+    #[serde(default)]
+    code: String,
 }
 
 async fn page(request: HttpRequest, site: web::Data<Site>, query: web::Query<Next>) -> Result<HttpResponse, Refusal> {
@@ -41,7 +43,7 @@ async fn sign_in(
     form: web::Form<Form>,
 ) -> Result<HttpResponse, Refusal> {
     let next = next_address(&form.next);
-    match doors.sign_in(&request, &form.name, &form.password).await {
+    match doors.sign_in(&request, [&form.name, &form.password, &form.code]).await {
         Ok(cookie) => Ok(HttpResponse::SeeOther().cookie(cookie).insert_header((header::LOCATION, next)).finish()),
         Err(refusal) => draw(Words::of_kit(Language::of(&request)), &site.name, next, &form.name, Some(&refusal)),
     }

@@ -10,10 +10,10 @@ use crate::doors::Visitor;
 use crate::layout::Frame;
 use crate::live::Viewers;
 use crate::page::Ground;
-use crate::rights::Right;
+use crate::rights::{Right, Stores};
 use crate::routes::{self, Guarded, Limits};
 use crate::sign_in;
-use crate::texts::{Texts, Words};
+use crate::texts::{Language, Texts, Words};
 
 /// A line of the menu; the label is a text of its feature.
 #[derive(Clone, Copy)]
@@ -34,6 +34,9 @@ pub struct Banner {
 }
 
 type BannerSource = Arc<dyn Fn(&Words, &Visitor) -> Option<Banner> + Send + Sync>;
+/// A name, a value and a note on it.
+pub type Figure = (String, String, String);
+type FigureSource = Arc<dyn Fn(&Words, &Stores) -> Vec<Figure> + Send + Sync>;
 type Share = Arc<dyn Fn(&mut ServiceConfig) + Send + Sync>;
 
 /// The pages of a feature.
@@ -42,11 +45,13 @@ pub struct Pages {
     menu: &'static [MenuItem],
     texts: &'static Texts,
     routes: fn() -> Vec<Guarded>,
-    /// The paths that are open to visitors who are bound to stores.
-    for_stores: Vec<&'static str>,
+    /// The path and right of each route, and whether it is open to visitors who are bound to stores.
+    paths: Vec<(&'static str, Option<Right>, bool)>,
     ground: Arc<dyn Any + Send + Sync>,
     share: Share,
     banner: Option<BannerSource>,
+    figures: Option<FigureSource>,
+    description: Option<&'static str>,
 }
 
 impl Pages {
@@ -56,8 +61,21 @@ impl Pages {
         let share = move |config: &mut ServiceConfig| {
             config.app_data(data.clone());
         };
-        let for_stores = routes().iter().filter(|route| route.is_for_stores).map(|route| route.path).collect();
-        Pages { menu, texts: G::texts(), routes, for_stores, ground, share: Arc::new(share), banner: None }
+        let paths = routes().iter().map(|route| (route.path, route.right, route.is_for_stores)).collect();
+        let share = Arc::new(share);
+        Pages { menu, texts: G::texts(), routes, paths, ground, share, banner: None, figures: None, description: None }
+    }
+
+    /// The operations and schemas of the feature's `/api` routes, as a part of an OpenAPI document.
+    #[must_use]
+    pub fn described(self, openapi: &'static str) -> Pages {
+        Pages { description: Some(openapi), ..self }
+    }
+
+    /// Today's figures of these stores, for the dashboards of other features. `source` must only read memory.
+    #[must_use]
+    pub fn figures(self, source: impl Fn(&Words, &Stores) -> Vec<Figure> + Send + Sync + 'static) -> Pages {
+        Pages { figures: Some(Arc::new(source)), ..self }
     }
 
     /// `source` gets the feature's texts. It is called for every page that is drawn, so it must only read memory.
@@ -96,13 +114,30 @@ impl Site {
     pub fn menu(&self, visitor: &Visitor) -> Vec<(&'static str, String)> {
         let lines = self.features.iter().flat_map(|feature| {
             let words = Words::new(feature.texts, visitor.language);
-            let is_open = move |item: &&MenuItem| visitor.stores.is_all() || feature.for_stores.contains(&item.href);
+            let for_stores = |href| feature.paths.iter().any(|&(path, _, for_stores)| for_stores && path == href);
+            let is_open = move |item: &&MenuItem| visitor.stores.is_all() || for_stores(item.href);
             feature.menu.iter().filter(is_open).map(move |item| (item, words))
         });
         lines
             .filter(|(item, _)| visitor.may(item.right))
             .map(|(item, words)| (item.href, words.say(item.label)))
             .collect()
+    }
+
+    /// Whether this node has a route with this path that the visitor may use: for links to other features.
+    pub fn leads_to(&self, path: &str, visitor: &Visitor) -> bool {
+        self.features.iter().flat_map(|feature| &feature.paths).any(|&(known, right, for_stores)| {
+            known == path && right.is_none_or(|right| visitor.may(right)) && (for_stores || visitor.stores.is_all())
+        })
+    }
+
+    pub fn figures(&self, language: Language, stores: &Stores) -> Vec<Figure> {
+        let of = |feature: &Pages| Some(feature.figures.as_ref()?(&Words::new(feature.texts, language), stores));
+        self.features.iter().filter_map(of).flatten().collect()
+    }
+
+    pub(crate) fn descriptions(&self) -> impl Iterator<Item = &'static str> {
+        self.features.iter().filter_map(|feature| feature.description)
     }
 
     pub fn banners(&self, visitor: &Visitor) -> Vec<Banner> {

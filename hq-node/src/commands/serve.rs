@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
+use access::sign_in::FIRST_NAME;
 use anyhow::Context;
-use backoffice::sign_in::FIRST_NAME;
 use clap::Args;
 use program::office::DATABASE_FILE;
 use runtime::claim::Claim;

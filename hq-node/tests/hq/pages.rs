@@ -152,7 +152,9 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
         }
     }
     assert_eq!(open[..4], ["GET /sign-in", "POST /sign-in", "POST /sign-out", "POST /language"]);
-    assert_eq!(open[4..], ["GET /SET-ERPIntegration/{service}", "GET /SET-ERPIntegration/SET/{service}"], "only WSDL");
+    let descriptions =
+        ["GET /SET-ERPIntegration/{service}", "GET /SET-ERPIntegration/SET/{service}", "GET /api/openapi.json"];
+    assert_eq!(open[4..], descriptions, "only WSDL and OpenAPI");
     // Routes that have their own guard.
     for path in ["/ops", "/ops/tree", "/metrics"] {
         assert!(!office.get(path).send().await.unwrap().status().is_success(), "{path}");

@@ -13,4 +13,6 @@ pub struct Model {
     pub enabled: bool,
     /// A JSON array of store codes; `None` for the whole chain.
     pub stores: Option<String>,
+    /// The names of the rights to which the role is narrowed, with commas; `None` for all of them.
+    pub rights: Option<String>,
 }

@@ -619,6 +619,7 @@ banner-days = { $n ->
     [one] Last day of grace
    *[other] { $n } days of grace left
 }
+banner-message = Message: { $text }
 banner-unlicensed = UNLICENSED
 banner-refused = No new shifts
 banner-returns-only = RETURNS ONLY

@@ -626,6 +626,7 @@ refusal-not-added-earlier = ранее НЕ добавлено в чек
 refusal-short-barcode = это код товара. Если это число, добавьте ,00
 
 banner-days = Осталось { $n } дн.
+banner-message = Сообщение: { $text }
 banner-unlicensed = БЕЗ ЛИЦЕНЗИИ
 banner-refused = Новые смены запрещены
 banner-returns-only = ТОЛЬКО ВОЗВРАТЫ

@@ -628,6 +628,7 @@ refusal-not-added-earlier = раніше НЕ додано до чека
 refusal-short-barcode = це код товару. Якщо це число, додайте ,00
 
 banner-days = Залишилося { $n } дн.
+banner-message = Повідомлення: { $text }
 banner-unlicensed = БЕЗ ЛІЦЕНЗІЇ
 banner-refused = Нові зміни заборонено
 banner-returns-only = ЛИШЕ ПОВЕРНЕННЯ

@@ -4,9 +4,9 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use access::sign_in::{self, PeopleTable};
 use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
-use backoffice::sign_in::{self, PeopleTable};
 use domain::ids::StoreId;
 use migrations::database::Database;
 use migrations::{PrintMigrator, ServerMigrator};

@@ -106,6 +106,7 @@ pub(crate) fn empty() -> TillView {
         returns_only: false,
         promotions: Vec::new(),
         due_by_tender: Vec::new(),
+        message: None,
     }
 }
 

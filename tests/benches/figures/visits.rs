@@ -3,8 +3,9 @@
 use std::path::Path;
 use std::time::Instant;
 
+use backoffice::summing::sum_chain;
 use chrono::{DateTime, TimeDelta};
-use domain::ids::TillId;
+use domain::ids::{OperatorNumber, TillId};
 use hq_node::node::HqNode;
 use messages::v1::receipt::Receipt;
 use migrations::{scratch, sql};
@@ -14,12 +15,13 @@ use crate::books::Books;
 use crate::ledger;
 use crate::table::{Table, Times, ms};
 
-const VISITS: usize = 15;
+const VISITS: usize = 9;
 const TOKEN: &str = "the-token-of-the-benches";
 const STORES: u64 = 1_000;
 const TILLS: u32 = 5;
-/// Of each store on each of two days, a week apart.
+/// Of each store on each day.
 const RECEIPTS: u64 = 100;
+const DAYS: u64 = 10;
 
 pub(crate) async fn office(folder: &Path) -> HqNode {
     let settings = serde_json::json!({ "data": folder, "listen": "127.0.0.1:0", "database": scratch::address(folder, "hq").await,
@@ -54,28 +56,65 @@ pub(crate) async fn receipts(table: &mut Table) {
         (tempfile::tempdir().expect("a folder"), DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time"));
     let hq = office(folder.path()).await;
     let books = Books::on(hq.database().clone(), start, (0..5_000).map(|item| format!("{item:05}"))).await;
-    for (week, store) in (0..2).flat_map(|week| (0..STORES).map(move |store| (week, store))) {
+    for (day, store) in (0..DAYS).flat_map(|day| (0..STORES).map(move |store| (day, store))) {
         let sale = |nth: u64| {
-            let at = start + TimeDelta::seconds(i64::try_from(week * 7 * 86_400 + nth * 420 + store).expect("small"));
+            let at = start + TimeDelta::seconds(i64::try_from(day * 86_400 + nth * 420 + store).expect("small"));
             let till = TillId(1 + u32::try_from(nth).expect("small") % TILLS);
-            let sequence = 1 + (week * RECEIPTS + nth) / u64::from(TILLS);
+            let sequence = 1 + (day * RECEIPTS + nth) / u64::from(TILLS);
             Receipt {
                 at,
                 business_day: at.date_naive(),
                 till,
                 sequence,
+                operator: OperatorNumber(format!("{store}{till}")),
                 ..ledger::receipt(&format!("S{store}"), store * 7 + nth)
             }
         };
         books.take(&(0..RECEIPTS).map(sale).collect::<Vec<_>>()).await;
     }
+    // The last day is still going on, so the chain has no sums of it.
+    let mut over = sum_chain(hq.database(), &Default::default()).await.expect("the counts");
+    over.pop_last();
+    sum_chain(hq.database(), &over).await.expect("the sums");
     let (day, days) = ("business_day = '2026-03-09'", "from=2026-03-09&to=2026-03-09");
     let newest = format!("SELECT body FROM receipt WHERE {day} ORDER BY at_ms DESC LIMIT 50");
     let of_store = format!("SELECT body FROM receipt WHERE {day} AND store = 'S500'");
     let sums = |key: &str, table: &str| {
         format!("SELECT {key}, SUM(sales) FROM {table} WHERE business_day IN ('2026-03-02', '2026-03-09') GROUP BY 1")
     };
+    let (all, past) = ("from=2026-03-02&to=2026-03-11", "from=2026-03-02&to=2026-03-10");
+    let by = |key: &str, table: &str, only: &str| {
+        format!("SELECT {key}, SUM(sales) FROM {table} WHERE {only} GROUP BY {key}")
+    };
+    let (before, one) =
+        ("business_day < '2026-03-11'", "business_day IN ('2026-03-02', '2026-03-09') AND store = 'S500'");
+    let tills = "SELECT * FROM till_state".to_owned();
     for (what, path, bare) in [
+        ("the first page", "/".to_owned(), &tills),
+        ("stores and tills", "/stores".to_owned(), &tills),
+        ("nodes", "/nodes".to_owned(), &tills),
+        ("alarms", "/alarms".to_owned(), &tills),
+        (
+            "changes, searched for a word that none has",
+            "/changes?text=nothing".to_owned(),
+            &"SELECT COUNT(*) FROM change_log".to_owned(),
+        ),
+        ("a store's day", "/today?store=S500&day=2026-03-09".to_owned(), &by("code", "sales_item", one)),
+        ("the chain's day", "/today?day=2026-03-11".to_owned(), &sums("hour", "sales_hour")),
+        ("a store's ten days by item", format!("/sales?{all}&by=product&store=S500"), &by("code", "sales_item", one)),
+        ("the chain's ten days by day", format!("/sales?{all}"), &by("business_day", "sales_hour", "TRUE")),
+        ("  by store", format!("/sales?{all}&by=store"), &by("store", "sales_hour", "TRUE")),
+        ("  by hour", format!("/sales?{all}&by=hour"), &by("hour", "sales_hour", "TRUE")),
+        ("  by till", format!("/sales?{all}&by=till"), &by("store, till", "sales_hour", "TRUE")),
+        ("  by item", format!("/sales?{all}&by=product"), &by("code", "sales_item", "TRUE")),
+        (
+            "  by item, without the day that goes on",
+            format!("/sales?{past}&by=product"),
+            &by("code", "sales_item", before),
+        ),
+        ("  by group, the same", format!("/sales?{past}&by=group"), &by("code", "sales_item", before)),
+        ("  by cashier, with voids", format!("/reports/cashiers?{all}"), &by("operator", "sales_cashier", "TRUE")),
+        ("  by weekday and hour", format!("/reports/weekdays?{all}"), &by("business_day, hour", "sales_hour", "TRUE")),
         ("the chain's newest receipts", format!("/receipts?{days}"), &newest),
         ("  with one item", format!("/receipts?{days}&kind=closed&item=00977"), &newest),
         ("  with a word that none has", format!("/receipts?{days}&item=nothing"), &newest),
@@ -90,6 +129,9 @@ pub(crate) async fn receipts(table: &mut Table) {
     ] {
         measure(table, &hq, what, &path, bare).await;
     }
-    table.note(format!("{STORES} stores with {TILLS} tills each, {} receipts of ten lines a day", STORES * RECEIPTS));
+    table.note(format!(
+        "{STORES} stores with {TILLS} tills each, {} receipts of ten lines a day, {DAYS} days",
+        STORES * RECEIPTS
+    ));
     hq.shutdown().await;
 }

@@ -8,7 +8,9 @@ use crate::reports::Arguments;
 
 const RECEIPTS: &str = "/receipts";
 /// Columns that narrow down receipts, and the search's name for each.
-const KEYS: [(&str, &str); 9] = [
+const KEYS: [(&str, &str); 11] = [
+    ("cashier", "cashier"),
+    ("group", "group"),
     ("day", "from"),
     ("day", "to"),
     ("store", "store"),
@@ -34,7 +36,17 @@ pub(super) fn receipts(arguments: &Arguments, mut pairs: Vec<(&str, String)>) ->
     format!("{RECEIPTS}?{}", pairs.join("&"))
 }
 
+/// In the report of cashiers these columns lead to their own receipts.
+const KINDS: [(&str, &str); 3] =
+    [("hand_discounts", "with_discounts"), ("without_receipt", "return"), ("voided_lines", "with_voids")];
+
 pub(super) fn link_rows(table: &mut Table, report: &str, made: &Made, arguments: &Arguments) {
+    for (column, kind) in KINDS.into_iter().filter_map(|(name, kind)| Some((made.column(name)?, kind))) {
+        for (drawn, row) in table.rows.iter_mut().zip(&made.rows) {
+            drawn[column].link =
+                Some(receipts(arguments, vec![("cashier", row[0].to_string()), ("kind", kind.to_owned())]));
+        }
+    }
     let Some((name, linked)) = LINKED.into_iter().find_map(|name| Some((name, made.column(name)?))) else { return };
     for (drawn, row) in table.rows.iter_mut().zip(&made.rows) {
         let cell = |name: &str| made.column(name).map(|column| row[column].to_string());
@@ -57,7 +69,8 @@ pub(super) fn link_rows(table: &mut Table, report: &str, made: &Made, arguments:
                 }
                 pairs.extend(cell("vat").filter(|_| made.column("vat") == Some(0)).map(|rate| ("vat", rate)));
                 pairs.push(("kind", if report.starts_with("voids") { "with_voids" } else { "closed" }.to_owned()));
-                Some(receipts(arguments, pairs))
+                // Items without a group, and receipts that are no longer kept, cannot be searched for.
+                pairs.iter().all(|(_, value)| !value.is_empty()).then(|| receipts(arguments, pairs))
             }
         };
     }

@@ -7,15 +7,17 @@ use actix_web::HttpResponse;
 use askama::Template;
 use domain::money::Money;
 use web::charts;
+use web::doors::Visitor;
 use web::live::Fragment;
 use web::page::Page;
 use web::refusal::Refusal;
-use web::rights::{Stores, ViewOverview};
+use web::rights::{Right, ViewOverview};
+use web::site::Site;
 use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
-use super::stores::{link, net_today, unsent, warning};
-use super::{Trade, incidents, sales};
+use super::stores::{PATH as STORES, link, net_today, unsent, warning};
+use super::{Trade, day, incidents};
 use crate::days::Sold;
 use crate::now::TradeNow;
 use crate::now::view::{ChainView, Contact, StoreView};
@@ -33,12 +35,13 @@ struct Body<'a> {
     figures: String,
     hours: String,
     stores: String,
+    sees_sales: bool,
 }
 
 #[derive(Template)]
 #[template(path = "overview_figures.html")]
 struct Figures {
-    figures: [Figure; 5],
+    figures: Vec<Figure>,
 }
 
 struct Figure {
@@ -56,14 +59,16 @@ struct Hours<'a> {
     table: Table,
 }
 
-fn fragments(words: &Words, now: &TradeNow, allowed: &Stores, now_ms: i64) -> [Fragment; 4] {
-    let now = &now.view(allowed, now_ms);
+fn fragments(words: &Words, now: &TradeNow, site: &Site, visitor: &Visitor) -> [Fragment; 4] {
+    let now = &now.view(&visitor.stores, site.clock.now_ms());
+    let others = site.figures(words.language(), &visitor.stores).into_iter();
+    let others = others.map(|(name, value, note)| Figure { name, value, link: None, note });
     let drawn = |name, html: askama::Result<String>| Fragment { name, html: html.unwrap_or_default() };
     [
         warning(words, now),
-        drawn("figures", Figures { figures: figures(words, now) }.render()),
+        drawn("figures", Figures { figures: figures(words, now).into_iter().chain(others).collect() }.render()),
         drawn("hours", hours(words, now).render()),
-        drawn("stores", stores(words, now).render()),
+        drawn("stores", stores(words, now, visitor.may(Right::ViewSales)).render()),
     ]
 }
 
@@ -141,13 +146,16 @@ fn hours<'a>(words: &'a Words, now: &ChainView<'_>) -> Hours<'a> {
     }
 }
 
-fn stores(words: &Words, now: &ChainView<'_>) -> Table {
+fn stores(words: &Words, now: &ChainView<'_>, sees_sales: bool) -> Table {
     let mut stores: Vec<_> = now.stores.iter().collect();
     stores.sort_by_cached_key(|store| Reverse(store.now.sold().net()));
     stores.truncate(STORES_SHOWN);
     TableOf::new(words.say("overview-stores-caption"), stores)
         .text(words.say("column-store"), |store| {
-            Cell::link(store.now.code.as_str(), sales::link_to_store(&store.now.code, store.now.day))
+            Cell::link(
+                store.now.code.as_str(),
+                if sees_sales { day::address(&store.now.code, None) } else { STORES.to_owned() },
+            )
         })
         .text(words.say("column-link"), |store| link(words, store, now.now_ms))
         .number(words.say("column-net"), |store| net_today(words, store))
@@ -156,13 +164,12 @@ fn stores(words: &Words, now: &ChainView<'_>) -> Table {
 
 pub async fn page(page: Page<ViewOverview, Trade>) -> Result<HttpResponse, Refusal> {
     let (words, now) = (&page.words, page.now.borrow().clone());
-    let [warning, figures, hours, stores] =
-        fragments(words, &now, &page.visitor.stores, page.clock.now_ms()).map(|part| part.html);
-    let body = Body { words, warning, figures, hours, stores };
+    let [warning, figures, hours, stores] = fragments(words, &now, &page.site, &page.visitor).map(|part| part.html);
+    let body = Body { words, warning, figures, hours, stores, sees_sales: page.may(Right::ViewSales) };
     page.draw_live(&page.say("overview-menu"), PATH, LIVE, &body)
 }
 
 pub async fn live(page: Page<ViewOverview, Trade>) -> Result<HttpResponse, Refusal> {
-    let (allowed, clock) = (page.visitor.stores.clone(), page.clock.clone());
-    page.stream(page.now.clone(), move |words, now| fragments(words, now, &allowed, clock.now_ms()).into())
+    let (site, visitor) = (page.site.clone(), page.visitor.clone());
+    page.stream(page.now.clone(), move |words, now| fragments(words, now, &site, &visitor).into())
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use actix_web::HttpResponse;
 use chrono::{NaiveDate, TimeDelta};
+use sea_orm::DatabaseConnection;
 use serde::Deserialize;
 use web::address::escaped;
 use web::doors::Visitor;
@@ -79,6 +80,21 @@ impl Query {
         }
         export::answer_beside(report.name, self.format, made).await
     }
+}
+
+/// A report with its title, as `visitor` would get it with this query. For reports that are made on a schedule.
+pub async fn run_for(
+    reader: &DatabaseConnection,
+    visitor: &Visitor,
+    name: &str,
+    query: BTreeMap<String, String>,
+) -> Result<(String, Table), Refusal> {
+    let words = Words::new(&super::TEXTS, visitor.language);
+    let refused = |error| refused_in(&words, error);
+    let query: Query = serde_json::from_value(serde_json::json!(query)).map_err(Refusal::failed)?;
+    query.check(visitor, refused)?;
+    let made = reports::find(name).map_err(refused)?.run(reader, &query.arguments(visitor)).await;
+    Ok((super::reports::title(&words, name), made.map_err(refused)?))
 }
 
 /// This many days up to `to`.

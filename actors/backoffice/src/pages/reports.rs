@@ -20,7 +20,7 @@ use crate::reports::{self, Arguments, Report, compare};
 
 pub const PATH: &str = "/reports";
 /// Exports are not limited.
-const ROWS_SHOWN: usize = 500;
+pub(super) const ROWS_SHOWN: usize = 500;
 /// The default period. It is short because these reports read documents, not totals.
 const DAYS_SHOWN: i64 = 7;
 /// Both are covered by the sales page.
@@ -43,6 +43,8 @@ pub struct Body<'a> {
     pub periods: Vec<Choice>,
     /// The address of the period's receipts.
     pub receipts: String,
+    /// The label and address for saving the report, where that is possible.
+    pub save: Option<(String, String)>,
     pub switch_of: String,
     pub switch: Vec<Choice>,
     pub takes: Vec<Taken>,
@@ -94,6 +96,8 @@ impl<'a> Body<'a> {
             let href = link(path, &Arguments { from, to, ..arguments.clone() }, None);
             Choice { label: page.say(key), href, here: (from, to) == (arguments.from, arguments.to) }
         };
+        let mut saved = Arguments { from: None, to: None, ..arguments.clone() };
+        saved.more.insert("report".to_owned(), path.rsplit('/').next().unwrap_or_default().to_owned());
         Body {
             words: &page.words,
             path,
@@ -104,6 +108,7 @@ impl<'a> Body<'a> {
             files: FILES.map(|(label, format)| (label, link(&exports, arguments, Some(format)))).to_vec(),
             periods: periods.map(period).into(),
             receipts: drill::receipts(arguments, Vec::new()),
+            save: page.link("report-save", link("/saved-reports", &saved, None)),
             switch_of: String::new(),
             switch: Vec::new(),
             takes: Vec::new(),
@@ -169,6 +174,7 @@ fn shown(words: &Words, column: &ReportColumn, cell: &ReportCell) -> String {
             let (day, time) = text.split_at_checked("2026-11-25".len()).unwrap_or((text, ""));
             day.parse::<NaiveDate>().map_or_else(|_| text.clone(), |day| words.day(day) + time)
         }
+        ReportCell::Text(text) if text.is_empty() && column.name == "group" => words.say("no-group"),
         _ => cell.shown(words),
     }
 }
@@ -181,7 +187,7 @@ fn path(name: &str) -> String {
     format!("{PATH}/{name}")
 }
 
-fn title(words: &Words, name: &str) -> String {
+pub(super) fn title(words: &Words, name: &str) -> String {
     words.say(&format!("report-{}", name.replace('_', "-")))
 }
 
@@ -220,9 +226,13 @@ pub async fn page(
             report.by.iter().map(|by| (*by, words.say(&format!("by-{by}")), arguments.by.as_deref() == Some(by)));
         takes.insert(0, Taken { name: "by", title: words.say("sales-by"), all: None, values: values.collect() });
     }
+    let saved = page.link("reports-saved", "/saved-reports".to_owned());
     let body = Body {
         switch_of: words.say("reports-menu"),
-        switch: shown_here().map(choice).collect(),
+        switch: shown_here()
+            .map(choice)
+            .chain(saved.map(|(label, href)| Choice { label, href, here: false }))
+            .collect(),
         takes,
         note: compared_with(words, report, &arguments).unwrap_or_else(|| words.say("report-note")),
         refusal,

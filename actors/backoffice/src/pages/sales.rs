@@ -17,7 +17,7 @@ use web::table::Cell;
 use web::texts::{Language, Words};
 
 use super::query::{self, last_days, link, refused_in};
-use super::reports::{Body, Choice, table};
+use super::reports::{Body, Choice, ROWS_SHOWN, table};
 use super::{Trade, drill};
 use crate::reports::Arguments;
 use crate::reports::gaps::with_gaps;
@@ -30,12 +30,6 @@ const DAYS_SHOWN: i64 = 31;
 const LARGEST_SHOWN: usize = 12;
 /// A longer name would leave no room for its bar.
 const LABEL_CHARS_MAX: usize = 28;
-
-/// The link to a store's hourly sales on one day.
-pub fn link_to_store(store: &str, day: NaiveDate) -> String {
-    let (by, store) = (Some("hour".to_owned()), Some(store.to_owned()));
-    link(PATH, &Arguments { by, from: Some(day), to: Some(day), store, ..Arguments::default() }, None)
-}
 
 pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> Result<HttpResponse, Refusal> {
     let refused = |error| refused_in(&page.words, error);
@@ -50,7 +44,7 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
     arguments.by.take_if(|by| !SALES.by.contains(&by.as_str()));
     let by = arguments.by.get_or_insert_with(|| SALES.by[0].to_owned()).clone();
     let names = match by.as_str() {
-        "product" if refusal.is_none() => names(&page.reader, &arguments).await.map_err(refused)?,
+        "product" if refusal.is_none() => names(&page.reader, &arguments, shown(&made)).await.map_err(refused)?,
         _ => BTreeMap::new(),
     };
     let title_of = |by: &str| words.say(&format!("by-{by}"));
@@ -81,8 +75,25 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
     body.answer(&page, &words.say("sales-menu"), PATH)
 }
 
+/// The keys that the table or the chart shows.
+fn shown(made: &Made) -> Vec<String> {
+    let (mut largest, net) = (Vec::from_iter(&made.rows), made.column("net").unwrap_or_default());
+    largest.sort_by_key(|row| Reverse(if let ReportCell::Money(net) = row[net] { net } else { Money::ZERO }));
+    made.rows
+        .iter()
+        .take(ROWS_SHOWN)
+        .chain(largest.into_iter().take(LARGEST_SHOWN))
+        .map(|row| row[0].to_string())
+        .collect()
+}
+
 /// The SVG, and a note if bars were left out.
-fn chart(words: &Words, by: &str, made: &Made, names: &BTreeMap<String, String>) -> Option<(String, Option<String>)> {
+pub(super) fn chart(
+    words: &Words,
+    by: &str,
+    made: &Made,
+    names: &BTreeMap<String, String>,
+) -> Option<(String, Option<String>)> {
     let net = made.column("net")?;
     let mut bars: Vec<(&ReportCell, Money)> = made
         .rows

@@ -9,7 +9,7 @@ use web::live::Fragment;
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{OperateNode, Right, Stores, ViewStores};
-use web::sheet::seen_at;
+use web::sheet::{ROWS_SHOWN, seen_at};
 use web::table::{Cell, Table, TableOf};
 use web::texts::{NOTHING, Words};
 
@@ -29,6 +29,7 @@ struct Body<'a> {
     stores: String,
     tills: String,
     operates: bool,
+    is_cut: bool,
 }
 
 #[derive(Template)]
@@ -99,12 +100,22 @@ fn tills_online(store: &StoreView<'_>) -> Cell {
     })
 }
 
+/// All that fit on the page, or else those with a trouble first.
+fn first<T>(mut all: Vec<T>, is_well: impl Fn(&T) -> bool) -> Vec<T> {
+    if all.len() > ROWS_SHOWN {
+        all.sort_by_cached_key(is_well);
+        all.truncate(ROWS_SHOWN);
+    }
+    all
+}
+
 fn stores(words: &Words, chain: &ChainView<'_>) -> Table {
     let mended =
         |link: &PeerStatus| Cell::text(words.count(link.mended)).tone(if link.mended > 0 { "bad" } else { "" });
     let time = |at_ms: Option<i64>| words.time(at_ms.unwrap_or(0), chain.offset);
     let catalogue = |link: &PeerStatus| link.datasets.get(ITEMS).map(|version| words.count(*version));
-    let stores = chain.stores.iter().map(|store| (store, store.now.link.as_ref(), store.now.received.as_ref()));
+    let stores = first(chain.stores.iter().collect(), |store| store.is_complete());
+    let stores = stores.into_iter().map(|store| (store, store.now.link.as_ref(), store.now.received.as_ref()));
     TableOf::new(words.say("stores-caption"), stores)
         .text(words.say("column-store"), |(store, ..)| store.now.code.clone())
         .text(words.say("column-link"), |(store, ..)| link(words, store, chain.now_ms))
@@ -133,7 +144,7 @@ fn tills(words: &Words, chain: &ChainView<'_>) -> Table {
         till.state.filter(|state| state.last_receipt_ms > 0).map_or_else(|| NOTHING.to_owned(), text)
     };
     let tills = chain.stores.iter().flat_map(|store| store.tills.iter().map(|till| (&store.now.code, till)));
-    TableOf::new(words.say("tills-title"), tills)
+    TableOf::new(words.say("tills-title"), first(tills.collect(), |(_, till)| till.contact == Contact::Online))
         .text(words.say("column-till"), |(store, till)| format!("{store}/{}", till.number))
         .text(words.say("column-link"), |(_, till)| contact(words, till.contact, till.since_ms, chain.now_ms))
         .text(words.say("column-since"), |(_, till)| words.time(till.since_ms.unwrap_or(0), chain.offset))
@@ -159,8 +170,16 @@ pub async fn page(page: Page<ViewStores, Trade>) -> Result<HttpResponse, Refusal
     let (words, now) = (&page.words, page.now.borrow().clone());
     let [warning, stores, tills] =
         fragments(words, &now, &page.visitor.stores, page.clock.now_ms()).map(|part| part.html);
-    let body =
-        Body { words, warning, stores, tills, operates: page.may(Right::OperateNode) && page.visitor.stores.is_all() };
+    let own = now.stores.iter().filter(|store| page.visitor.stores.has(&store.code));
+    let is_cut = own.map(|store| store.tills.len().max(1)).sum::<usize>() > ROWS_SHOWN;
+    let body = Body {
+        is_cut,
+        words,
+        warning,
+        stores,
+        tills,
+        operates: page.may(Right::OperateNode) && page.visitor.stores.is_all(),
+    };
     page.draw_live(&page.say("stores-menu"), PATH, LIVE, &body)
 }
 

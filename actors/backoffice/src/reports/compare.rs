@@ -1,6 +1,6 @@
 //! Net sales beside those of an earlier period, with the difference. Without dates it is the newest day of trade.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use chrono::{NaiveDate, TimeDelta};
 use domain::ids::StoreId;
@@ -12,7 +12,9 @@ use sea_orm::DatabaseConnection;
 use web::report::{Cell, Column, Rows, Table, percent};
 use web::rights::Stores;
 
-use super::sales::{SALES, names, newest_day};
+use super::rows::operator_names;
+use super::sales::newest_day;
+use super::sums::summed;
 use super::{Arguments, Choice, Report, ReportError};
 
 /// Without it, the same weekdays in the weeks just before.
@@ -26,13 +28,10 @@ const YEAR: TimeDelta = TimeDelta::weeks(52);
 
 pub const COMPARE: Report = Report {
     name: "compare",
-    by: &["store", "day", "hour", "till", "product"],
+    by: &["store", "day", "hour", "till", "product", "group", "cashier"],
     takes: &[WITH, LIKE_FOR_LIKE, FIRST],
     run,
 };
-
-/// Receipts, or lines of an item; and net sales in minor units.
-type Sold = BTreeMap<String, (i64, i64)>;
 
 /// How long ago the other period was.
 pub fn distance(arguments: &Arguments) -> Option<TimeDelta> {
@@ -42,16 +41,6 @@ pub fn distance(arguments: &Arguments) -> Option<TimeDelta> {
         Some(_) => TimeDelta::days(days),
         None => TimeDelta::weeks((days + 6) / 7),
     })
-}
-
-async fn sold(database: &DatabaseConnection, arguments: &Arguments, by: &str) -> Result<Sold, ReportError> {
-    let made =
-        SALES.run(database, &Arguments { by: Some(by.to_owned()), more: BTreeMap::new(), ..arguments.clone() }).await?;
-    let row = |row: &Vec<Cell>| match row[..] {
-        [ref key, Cell::Count(count), _, _, Cell::Money(net), ..] => Some((key.to_string(), (count, net.minor()))),
-        _ => None,
-    };
-    Ok(made.rows.iter().filter_map(row).collect())
 }
 
 fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
@@ -67,7 +56,8 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
         let mut before = Arguments { from: earlier(now.from), to: earlier(now.to), ..now.clone() };
         let mut has_stores = true;
         if arguments.chosen(LIKE_FOR_LIKE.name).is_some() {
-            let (these, those) = (sold(database, &now, "store").await?, sold(database, &before, "store").await?);
+            let (these, those) =
+                (summed(database, &now, "store", false).await?, summed(database, &before, "store", false).await?);
             let both: Vec<StoreId> =
                 these.keys().filter(|store| those.contains_key(*store)).filter_map(|it| it.parse().ok()).collect();
             // An empty list would mean the whole chain.
@@ -76,11 +66,14 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
                 (now.allowed, before.allowed) = (Stores(both.clone()), Stores(both));
             }
         }
-        let mut all = BTreeMap::<String, [(i64, i64); 2]>::new();
+        // Receipts or lines, and net sales, of both periods.
+        let (mut all, mut names) = (BTreeMap::<String, [(i64, i64); 2]>::new(), HashMap::new());
         for (nth, period) in [&now, &before].into_iter().enumerate().filter(|_| has_stores) {
-            for (key, sold) in sold(database, period, by).await? {
+            for (key, sold) in summed(database, period, by, *by == "product").await? {
+                names.entry(key.clone()).or_insert(sold.name);
                 let day = key.parse::<NaiveDate>().ok().filter(|_| *by == "day" && nth == 1);
-                all.entry(day.map_or(key, |day| (day + distance).to_string())).or_default()[nth] = sold;
+                all.entry(day.map_or(key, |day| (day + distance).to_string())).or_default()[nth] =
+                    (sold.counted, sold.sales - sold.returns);
             }
         }
         let mut all = Vec::from_iter(all);
@@ -88,16 +81,18 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             let sign = if arguments.chosen(FIRST.name).is_some() { 1 } else { -1 };
             all.sort_by_key(|(_, [now, before])| sign * (now.1 - before.1));
         }
+        if *by == "cashier" {
+            names = operator_names(database, all.iter().map(|it| it.0.as_str()).collect()).await?;
+        }
         let mut rows = Rows::new(all).column(Column::text(by), |it| Cell::Text(it.0.clone()));
-        if *by == "product" {
-            let mut called = names(database, &before).await?;
-            called.extend(names(database, &now).await?);
-            rows = rows.text("item_name", |it| called.get(&it.0).cloned().unwrap_or_default());
+        if matches!(*by, "product" | "cashier") {
+            let column = if *by == "product" { "item_name" } else { "operator_name" };
+            rows = rows.text(column, |it| names.get(&it.0).cloned().unwrap_or_default());
         }
         let rows = rows.money("net", |it| it.1[0].1).summed().money("net_before", |it| it.1[1].1).summed();
         let rows = rows.money("difference", |it| it.1[0].1 - it.1[1].1).summed();
         let rows = rows.quantity("percent", |it| percent(it.1[0].1 - it.1[1].1, it.1[1].1));
-        if *by == "product" {
+        if matches!(*by, "product" | "group") {
             return Ok(rows.table());
         }
         let rows = rows.count("receipts", |it| it.1[0].0).summed().count("receipts_before", |it| it.1[1].0).summed();
@@ -106,7 +101,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
 }
 
 /// Minor units for each of `count`.
-pub(super) fn average((count, minor): (i64, i64)) -> Option<i64> {
+pub(crate) fn average((count, minor): (i64, i64)) -> Option<i64> {
     let [one, all] = [1, count].map(Quantity::from_thousandths);
     (count > 0).then(|| worth(Money::from_minor(minor), one, all).minor())
 }

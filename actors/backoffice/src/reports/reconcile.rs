@@ -54,6 +54,20 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
     })
 }
 
+/// The numbers of the shift's receipts that are missing or wrong. Without any, the ones that are missing are its last.
+pub(super) async fn suspects(database: &DatabaseConnection, shift: &shift::Model) -> Result<Vec<String>, ReportError> {
+    let findings = look(database, shift).await?.1;
+    let numbers = Vec::from_iter(findings.into_iter().map(|it| it.number).filter(|number| !number.is_empty()));
+    if !numbers.is_empty() {
+        return Ok(numbers);
+    }
+    let last =
+        "SELECT sequence FROM receipt WHERE store = $1 AND till = $2 AND shift <= $3 ORDER BY sequence DESC LIMIT 1";
+    let last: Vec<i64> =
+        migrations::rows(database, last, [(&shift.store).into(), shift.till.into(), shift.shift.into()]).await?;
+    Ok(vec![format!("{}…", last.first().unwrap_or(&0) + 1)])
+}
+
 /// The shift's receipt count and findings.
 async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i64, Vec<Finding>), ReportError> {
     let mut findings = Vec::new();

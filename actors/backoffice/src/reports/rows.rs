@@ -1,10 +1,12 @@
 //! Queries and cell formatting shared by reports that list individual documents.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use chrono::{DateTime, FixedOffset};
 use domain::rights::Right;
+use link::datasets::read::by_keys;
 use messages::codec::from_body;
+use messages::v1::catalogue::{OPERATORS, Operator};
 use messages::v1::receipt::{Approved, Receipt};
 use migrations::entity::receipt::{Column as ReceiptColumn, Entity as ReceiptEntity, Model};
 use migrations::entity::shift;
@@ -22,6 +24,7 @@ pub(super) const DOCUMENTS_MAX: usize = 20_000;
 pub(super) const SHIFTS_MAX: usize = 5_000;
 /// Limit per query.
 const UIDS_MAX: usize = 1_000;
+const DAYS_LISTED_MAX: i64 = 400;
 
 pub(super) fn text(text: impl Into<String>) -> Cell {
     Cell::Text(text.into())
@@ -50,9 +53,13 @@ pub(super) fn local_ms(at_ms: impl Into<Option<i64>>, offset_s: i64) -> Cell {
 /// Filter by period and store. All document and total tables use these column names.
 pub(super) fn within(arguments: &Arguments) -> Condition {
     let (day, store) = (|| Expr::col("business_day"), Expr::col("store"));
+    // Keys begin with the day. Given a list of days, a database goes straight to the store's rows of each.
+    let period = arguments.from.zip(arguments.to).filter(|(from, to)| (*to - *from).num_days() < DAYS_LISTED_MAX);
+    let period = period.filter(|_| arguments.store.is_some() || !arguments.allowed.is_all());
     Condition::all()
-        .add_option(arguments.from.map(|from| day().gte(from)))
-        .add_option(arguments.to.map(|to| day().lte(to)))
+        .add_option(period.map(|(from, to)| day().is_in(from.iter_days().take_while(|day| *day <= to))))
+        .add_option(arguments.from.filter(|_| period.is_none()).map(|from| day().gte(from)))
+        .add_option(arguments.to.filter(|_| period.is_none()).map(|to| day().lte(to)))
         .add_option(arguments.store.as_deref().map(|code| store.eq(code)))
         .add_option(arguments.allowed.only().map(|codes| Expr::col("store").is_in(codes)))
 }
@@ -160,4 +167,13 @@ pub(super) fn of_shifts<T>(rows: Vec<T>, shift: fn(&T) -> &shift::Model) -> Rows
         .text("store", |row| shift(row).store.clone())
         .text("till", |row| shift(row).till)
         .text("shift", |row| shift(row).shift)
+}
+
+/// The names of these operators, except for removed ones.
+pub(super) async fn operator_names(
+    database: &DatabaseConnection,
+    numbers: BTreeSet<&str>,
+) -> Result<HashMap<String, String>, ReportError> {
+    let found = by_keys::<Operator>(database, OPERATORS, numbers).await?;
+    Ok(found.into_iter().map(|(number, operator)| (number, operator.name)).collect())
 }

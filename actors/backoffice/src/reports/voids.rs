@@ -1,17 +1,14 @@
 //! Voided lines: one by one, and summed by cashier with the largest amount first. A lowered quantity counts as a void.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeSet, HashMap};
 
 use domain::quantity::Quantity;
 use futures_util::future::BoxFuture;
-use messages::v1::catalogue::{OPERATORS, Operator};
-use migrations::entity::dataset_row;
 use migrations::entity::voided_line::{Column as VoidColumn, Entity};
 use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use web::report::{Cell, Column, Kind, Rows, Table};
 
-use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, read, within};
+use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, operator_names, within};
 use super::{Arguments, Report, ReportError};
 
 pub const VOIDS: Report = Report { name: "voids", by: &[], takes: &[], run: lines };
@@ -24,7 +21,7 @@ fn lines<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxF
         rows.sort_by_cached_key(|row| {
             (row.business_day, row.store.clone(), row.till, row.sequence, row.line, !row.partial)
         });
-        let names = names(database, rows.iter().map(|row| row.operator.clone()).collect()).await?;
+        let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
         let quantity = Column { name: "quantity", kind: Kind::Quantity, summed: false };
         let made = Rows::new(rows)
             .text("day", |row| row.business_day)
@@ -63,7 +60,7 @@ fn by_cashier<'a>(
             .await?;
         let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
         rows.sort_by_cached_key(|(operator, _, amount)| (Reverse(*amount), operator.clone()));
-        let names = names(database, rows.iter().map(|(operator, ..)| operator.clone()).collect()).await?;
+        let names = operator_names(database, rows.iter().map(|(operator, ..)| operator.as_str()).collect()).await?;
         let made = Rows::new(rows)
             .text("operator", |(operator, ..)| operator.clone())
             .text("operator_name", |(operator, ..)| names.get(operator).cloned().unwrap_or_default())
@@ -73,22 +70,4 @@ fn by_cashier<'a>(
             .summed();
         Ok(made.table())
     })
-}
-
-/// The names of these operators, except for removed ones.
-async fn names(
-    database: &DatabaseConnection,
-    numbers: BTreeSet<String>,
-) -> Result<HashMap<String, String>, ReportError> {
-    let rows = dataset_row::Entity::find()
-        .filter(dataset_row::Column::Dataset.eq(OPERATORS))
-        .filter(dataset_row::Column::Key.is_in(numbers))
-        .filter(dataset_row::Column::Deleted.eq(false))
-        .all(database)
-        .await?;
-    let named = |row: dataset_row::Model| {
-        let operator: Operator = read(|| format!("operator {}", row.key), &row.body)?;
-        Ok((row.key, operator.name))
-    };
-    rows.into_iter().map(named).collect()
 }

@@ -65,6 +65,7 @@ pub(super) fn closing(store: &str, till: u32, shift: u32, when: &str, sales: &[R
         pieces: Vec::new(),
         not_counted: false,
         approver: None,
+        devices: None,
     }
 }
 

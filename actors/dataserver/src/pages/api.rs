@@ -8,7 +8,6 @@ use actix_web::web::{Json, Path, Query};
 use domain::ids::ItemCode;
 use domain::item::FIELDS;
 use messages::v1::catalogue::{BarcodeRule, Item};
-use runtime::reference::SendError;
 use sea_orm::DbErr;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -17,11 +16,10 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
-use super::changes::answered;
 use super::{Answer, Catalogue, exports};
 use crate::browse;
 use crate::invalid::english;
-use crate::requests::{PublishError, Published, PutBarcodeRules, PutItems, RemoveItems};
+use crate::publisher::edits::RowEdit;
 
 /// Query parameters of a paged list.
 #[derive(Debug, Default, Deserialize)]
@@ -49,8 +47,9 @@ pub struct NoParameters {}
 pub(super) type NoQuery = Query<NoParameters>;
 
 /// The publisher's result or error as JSON.
-fn published(answer: Result<Result<Published, PublishError>, SendError>) -> Answer {
-    answered(&english(), answer).map(|done| HttpResponse::Ok().json(done)).map_err(Refusal::as_json)
+async fn published<R>(page: &Page<R, Catalogue>, edit: RowEdit) -> Answer {
+    let done = page.change.edit(&english(), &page.visitor, None, edit).await;
+    done.map(|done| HttpResponse::Ok().json(done)).map_err(Refusal::as_json)
 }
 
 fn failed(error: DbErr) -> Refusal {
@@ -98,22 +97,22 @@ pub async fn put_item(
     }
     fields.insert("code".to_owned(), code.into());
     let item = read_item(body)?;
-    published(page.change.put_items.ask(PutItems { items: vec![item] }).await)
+    published(&page, RowEdit::PutItem(Box::new(item))).await
 }
 
 pub async fn put_items(page: Page<ChangeCatalogue, Catalogue>, _: NoQuery, body: Json<Vec<Value>>) -> Answer {
     let items = body.into_inner().into_iter().map(read_item).collect::<Result<_, _>>()?;
-    published(page.change.put_items.ask(PutItems { items }).await)
+    published(&page, RowEdit::PutItems(items)).await
 }
 
 pub async fn remove_item(page: Page<ChangeCatalogue, Catalogue>, code: Path<String>, _: NoQuery) -> Answer {
-    published(page.change.remove_items.ask(RemoveItems { codes: vec![ItemCode(code.into_inner())] }).await)
+    published(&page, RowEdit::RemoveItem(ItemCode(code.into_inner()))).await
 }
 
 pub async fn put_barcode_rules(page: Page<ChangeCatalogue, Catalogue>, _: NoQuery, body: Json<Vec<Value>>) -> Answer {
     let fields = ["prefix", "length", "item", "value", "decimals", "kind"];
     let rules = body.into_inner().into_iter().map(|rule| strictly::<BarcodeRule>("rule", rule, &fields));
-    published(page.change.put_barcode_rules.ask(PutBarcodeRules { rules: rules.collect::<Result<_, _>>()? }).await)
+    published(&page, RowEdit::PutBarcodeRules(rules.collect::<Result<_, _>>()?)).await
 }
 
 fn read_item(body: Value) -> Result<Item, Refusal> {

@@ -7,7 +7,7 @@ use domain::word::word_of;
 use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
 use serde_json::Value;
-use web::address::escaped;
+use web::address::{escaped, with_query};
 use web::forms::{self, Field, Form};
 use web::page::Page;
 use web::refusal::Refusal;
@@ -92,6 +92,7 @@ pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>) -> A
     if page.may(Right::ChangeCatalogue) {
         section.links.push((words.say("item-change"), format!("{}?code={}", items::PATH, escaped(&item.code.0))));
     }
+    section.links.extend(page.link("history", with_query("/changes", [("area", ITEMS), ("subject", &item.code.0)])));
     section.links.push((words.say("catalogue-back"), PATH.to_owned()));
     page.draw_sheet(&item.name, PATH, &Sheet { sections: vec![section], ..Sheet::default() })
 }

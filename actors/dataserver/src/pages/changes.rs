@@ -2,11 +2,13 @@
 
 use runtime::node::ChildRef;
 use runtime::reference::{ActorRef, SendError};
+use web::doors::Visitor;
 use web::refusal::Refusal;
 use web::texts::Words;
 
 use crate::publisher::CataloguePublisher;
 use crate::publisher::edits::{EditRow, RowEdit, RowVersion};
+use crate::publisher::log::By;
 use crate::requests::{
     Import, PublishError, Published, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
     RemoveOperators, RemoveTillSettings,
@@ -23,7 +25,8 @@ pub struct Changes {
     pub put_till_settings: ActorRef<PutTillSettings>,
     pub remove_till_settings: ActorRef<RemoveTillSettings>,
     pub import: ActorRef<Import>,
-    pub edit_row: ActorRef<EditRow>,
+    pub import_by: ActorRef<By<Import>>,
+    pub edit_row: ActorRef<By<EditRow>>,
 }
 
 impl Changes {
@@ -37,6 +40,7 @@ impl Changes {
             put_till_settings: publisher.reference(),
             remove_till_settings: publisher.reference(),
             import: publisher.reference(),
+            import_by: publisher.reference(),
             edit_row: publisher.reference(),
         }
     }
@@ -45,10 +49,11 @@ impl Changes {
     pub(super) async fn edit(
         &self,
         words: &Words,
+        who: &Visitor,
         expected: Option<RowVersion>,
         edit: RowEdit,
     ) -> Result<Published, Refusal> {
-        let done = answered(words, self.edit_row.ask(EditRow { expected, edit }).await)?;
+        let done = answered(words, self.edit_row.ask(By(who.name.clone(), EditRow { expected, edit })).await)?;
         done.ok_or_else(|| Refusal::conflict(words.say("edit-collided")))
     }
 }

@@ -27,6 +27,7 @@ use super::changes::answered;
 use super::{Answer, Catalogue, catalogue, failed, people};
 use crate::import::history::BlockId;
 use crate::import::layout;
+use crate::publisher::log::By;
 use crate::requests::{Import, ImportOptions, ImportView, Step, Subject};
 
 pub const PATH: &str = "/catalogue/import";
@@ -112,7 +113,8 @@ async fn ask<R: Importer>(
     id: Option<String>,
     step: Step,
 ) -> Result<oneshot::Receiver<ImportView>, Refusal> {
-    answered(words, page.change.import.ask_within(Import::DEADLINE, Import { subject: R::SUBJECT, id, step }).await)
+    let import = By(page.visitor.name.clone(), Import { subject: R::SUBJECT, id, step });
+    answered(words, page.change.import_by.ask_within(Import::DEADLINE, import).await)
 }
 
 /// Save the upload and start importing it. The file loses its name on return; the import has it open by then.

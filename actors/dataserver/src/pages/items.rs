@@ -138,7 +138,7 @@ async fn change(page: &Here, sent: &mut Filled) -> Answer {
     }
     edit::require_fresh(words, &fields, stored.as_ref().map(to_form).as_ref(), sent)?;
     if edit::removes(sent) {
-        page.change.edit(words, Some(version), RowEdit::RemoveItem(code)).await?;
+        page.change.edit(words, &page.visitor, Some(version), RowEdit::RemoveItem(code)).await?;
         return Ok(seen_at(catalogue::PATH));
     }
     let read = forms::read(words, &fields, sent);
@@ -151,7 +151,7 @@ async fn change(page: &Here, sent: &mut Filled) -> Answer {
     {
         return draw(page, is_new, sent, Some(&Refusal::conflict(question)), Some(price));
     }
-    page.change.edit(words, Some(version), RowEdit::PutItem(Box::new(item))).await?;
+    page.change.edit(words, &page.visitor, Some(version), RowEdit::PutItem(Box::new(item))).await?;
     Ok(seen_at(&format!("{}/items/{}", catalogue::PATH, escaped(&code.0))))
 }
 

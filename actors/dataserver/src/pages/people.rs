@@ -182,7 +182,7 @@ pub async fn change(page: Manager, Form(mut sent): Form<Filled>) -> Answer {
         } else {
             staff::put(&page, words, from_form(words, &fields, &sent)?, stored.is_some())?
         };
-        page.change.edit(words, Some(version), edit).await
+        page.change.edit(words, &page.visitor, Some(version), edit).await
     };
     let Err(refusal) = saved.await else { return Ok(seen_at(&format!("{PATH}?saved=true"))) };
     draw(&page, edit::is_new(&sent), has_card, &sent, Some(&refusal))

@@ -187,7 +187,7 @@ async fn change(page: &Editor, kind: SectionKind, store: Option<&StoreId>, sent:
         let value = forms::read(words, &fields, sent).and_then(|read| sections::from_form(words, kind.name, read));
         RowEdit::PutSettings(PutTillSettings { key, json: value.map_err(Refusal::against_rules)?.to_string() })
     };
-    page.change.edit(words, Some(version), edit).await.map(|_| ())
+    page.change.edit(words, &page.visitor, Some(version), edit).await.map(|_| ())
 }
 
 pub async fn save(page: Editor, section: Path<String>, Form(mut sent): Form<Filled>) -> Answer {

@@ -9,10 +9,11 @@ use domain::{item, mistake};
 use link::datasets;
 use messages::codec::{BodyError, from_body};
 use messages::v1::catalogue::{ITEMS, Item, OPERATORS, Operator};
+use migrations::changes;
 use runtime::actor::{Handle, Scope};
 use sea_orm::DatabaseTransaction;
 
-use super::CataloguePublisher;
+use super::{CataloguePublisher, log};
 use crate::import::history::BlockId;
 use crate::import::plan::{self, Edit};
 use crate::invalid::Invalid;
@@ -35,12 +36,14 @@ pub(super) struct Block {
     edits: Vec<Edit>,
     schedules: Vec<Edit>,
     direction: Direction,
+    who: String,
 }
 
 impl Block {
-    pub(super) fn new(id: &BlockId, edits: Vec<Edit>, direction: Direction) -> Block {
+    pub(super) fn new(id: &BlockId, edits: Vec<Edit>, direction: Direction, who: &str) -> Block {
         let (schedules, edits) = edits.into_iter().partition(|edit| edit.is_schedule);
-        Block { id: id.clone(), edits, schedules, direction }
+        let who = if who.is_empty() { id.file.clone() } else { format!("{who} ({})", id.file) };
+        Block { id: id.clone(), edits, schedules, direction, who }
     }
 }
 
@@ -58,7 +61,7 @@ pub(super) fn with_history(new: &[u8], old: &[u8], now: DateTime<FixedOffset>) -
 
 impl Handle<WriteBlock> for CataloguePublisher {
     async fn handle(&mut self, block: WriteBlock, _: &Scope<Self>) -> Result<(Published, Vec<String>), PublishError> {
-        let Block { id, edits, schedules, direction } = &*block.0;
+        let Block { id, edits, schedules, direction, who } = &*block.0;
         let transaction = self.ports.database.begin().await?;
         rows::hold(&transaction, id.dataset).await?;
         let current = datasets::version(&transaction, id.dataset).await?;
@@ -91,6 +94,8 @@ impl Handle<WriteBlock> for CataloguePublisher {
         if id.dataset == OPERATORS {
             require_own_cards(&transaction).await?;
         }
+        changes::write(&transaction, who, self.ports.clock.now_ms(), log::of_import(id.dataset, &id.file, edits))
+            .await?;
         transaction.commit().await?;
         let published = Published { version, changed: edits.len() as u64, unchanged: 0 };
         Ok((self.committed(id.dataset, Written { published, added, removed }), kept))

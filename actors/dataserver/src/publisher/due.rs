@@ -10,6 +10,7 @@ use link::datasets;
 use messages::codec::{from_body, to_body};
 use runtime::actor::{Handle, Scope};
 
+use super::log::Before;
 use super::{CataloguePublisher, ITEMS};
 use crate::browse::Scan;
 use crate::import::records::{Importer, WAITING, change};
@@ -73,7 +74,10 @@ impl Handle<PublishDue> for CataloguePublisher {
         rows::delete(&transaction, SCHEDULES, codes).await?;
         datasets::put(&transaction, WAITING, waiting).await?;
         datasets::put(&transaction, SCHEDULES, schedules).await?;
+        let before =
+            Before::read(&transaction, ITEMS, items.iter().map(|put| put.item.code.0.clone()).collect()).await?;
         let written = rows::put(&transaction, ITEMS, items).await?;
+        before.log(&transaction, "", now.timestamp_millis()).await?;
         transaction.commit().await?;
         let changed = self.committed(ITEMS, written).changed;
         tracing::info!(changed, "scheduled prices published");

@@ -1,16 +1,16 @@
-//! Changes of one row that are carried out only if the row is still as their sender read it.
+//! The changes that pages and the API make. One of a single row is carried out only if the row is still as it was read.
 
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber};
-use messages::v1::catalogue::Item;
+use messages::v1::catalogue::{BarcodeRule, Item};
 use migrations::entity::dataset_row::Entity;
 use runtime::actor::{Handle, Scope};
 use sea_orm::{DatabaseConnection, DbErr, EntityTrait};
 
 use super::{CataloguePublisher, not_stored};
 use crate::requests::{
-    NewOperator, PublishError, Published, PutItems, PutOperators, PutTillSettings, RemoveItems, RemoveOperators,
-    RemoveTillSettings, SettingsKey,
+    NewOperator, PublishError, Published, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
+    RemoveOperators, RemoveTillSettings, SettingsKey,
 };
 
 /// A row's version at one moment. Read it before the row itself, so that a change between the two reads is noticed.
@@ -32,6 +32,8 @@ impl RowVersion {
 #[derive(Clone, Debug)]
 pub enum RowEdit {
     PutItem(Box<Item>),
+    PutItems(Vec<Item>),
+    PutBarcodeRules(Vec<BarcodeRule>),
     RemoveItem(ItemCode),
     PutOperator(NewOperator),
     RemoveOperator(OperatorNumber),
@@ -60,6 +62,8 @@ impl Handle<EditRow> for CataloguePublisher {
         }
         let published = match message.edit {
             RowEdit::PutItem(item) => self.handle(PutItems { items: vec![*item] }, scope).await,
+            RowEdit::PutItems(items) => self.handle(PutItems { items }, scope).await,
+            RowEdit::PutBarcodeRules(rules) => self.handle(PutBarcodeRules { rules }, scope).await,
             RowEdit::RemoveItem(code) => self.handle(RemoveItems { codes: vec![code] }, scope).await,
             RowEdit::PutOperator(operator) => self.handle(PutOperators { operators: vec![operator] }, scope).await,
             RowEdit::RemoveOperator(number) => self.handle(RemoveOperators { numbers: vec![number] }, scope).await,

@@ -63,6 +63,7 @@ struct Job {
     ports: PublisherPorts,
     publisher: ActorRef<WriteBlock>,
     view: ImportView,
+    who: String,
 }
 
 impl Handle<Import> for CataloguePublisher {
@@ -77,7 +78,7 @@ impl Handle<Import> for CataloguePublisher {
         }
         let is_meant = |other: &str| id.as_ref().is_none_or(|id| id == other);
         let view = ImportView { id: Uuid::now_v7().to_string(), subject, ..ImportView::default() };
-        let mut job = Job { ports: self.ports.clone(), publisher: scope.me(), view };
+        let mut job = Job { ports: self.ports.clone(), publisher: scope.me(), view, who: self.who.clone() };
         let gone = || mistake!("", "bad-no-preview");
         let work = match step {
             Step::Begin { file, name, scratch, options } => {
@@ -120,7 +121,7 @@ pub(crate) async fn apply_plan(
     plan: Plan,
 ) -> Result<ImportView, PublishError> {
     let view = ports.imports.borrow().clone();
-    let mut job = Job { ports, publisher: publisher.reference(), view };
+    let mut job = Job { ports, publisher: publisher.reference(), view, who: String::new() };
     job.apply(plan, Mapping::default()).await?;
     Ok(job.view)
 }
@@ -241,7 +242,7 @@ impl Job {
             next = prepare(plan);
             // Each row takes one version, so any other version means that somebody else has written too.
             let direction = Direction::Apply { packed, version: first_version + self.view.changed };
-            self.write(Block::new(&id, edits, direction)).await?;
+            self.write(Block::new(&id, edits, direction, &self.who)).await?;
             id.number += 1;
         }
         self.view.phase = ImportPhase::Done;
@@ -252,7 +253,7 @@ impl Job {
         while let Some(packed) = id.load(&self.ports.database.reader).await? {
             let reversed = |edit: Edit| Edit { before: edit.after, after: edit.before, ..edit };
             let edits = plan::unpack(&packed)?.into_iter().map(reversed).collect();
-            self.write(Block::new(&id, edits, Direction::Undo)).await?;
+            self.write(Block::new(&id, edits, Direction::Undo, &self.who)).await?;
             id.number -= 1;
         }
         self.view.phase = ImportPhase::Undone;

@@ -6,6 +6,7 @@ use chrono::Utc;
 use domain::ids::{StoreId, TillAddress, TillId};
 use migrations::database::Database;
 use migrations::entity::parked;
+use migrations::incidents;
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, PaginatorTrait,
@@ -162,6 +163,34 @@ pub async fn retry(database: &Database, apply: &dyn Apply) -> Result<Retried, Db
     retried.left = count(&database.reader).await?;
     tracing::info!(applied = retried.applied, left = retried.left, "parked documents retried");
     Ok(retried)
+}
+
+/// Takes a till's first parked document out of the way for good, so that those behind it can be applied. It is kept in
+/// `parked_away` and becomes an incident. With `relay` it is still passed on, since the node above accepts no gap.
+/// False if `sequence` is not the first.
+pub async fn put_away(
+    database: &Database,
+    (till, sequence): (&TillAddress, u64),
+    relay: bool,
+    note: &str,
+) -> Result<bool, DbErr> {
+    let (transaction, key) = (database.begin().await?, (till.store.to_string(), i64::from(till.till.0)));
+    super::origin_place(&transaction, &key).await?;
+    let first = of_till(&key).order_by_asc(parked::Column::Sequence).limit(1).one(&transaction).await?;
+    let Some(row) = first.filter(|row| u64::try_from(row.sequence) == Ok(sequence)) else { return Ok(false) };
+    let keep = "INSERT INTO parked_away (store, till, sequence, id, type_id, body) VALUES ($1, $2, $3, $4, $5, $6) \
+                ON CONFLICT DO NOTHING";
+    let (id, body) = (row.id.to_string().into(), row.body.clone().into());
+    let values = [(&key.0).into(), key.1.into(), row.sequence.into(), id, row.type_id.into(), body];
+    transaction.execute_raw(migrations::sql(&transaction, keep, values)).await?;
+    parked::Entity::delete_many().filter(this(&key, row.sequence)).exec(&transaction).await?;
+    let text = format!("Document {sequence} ({}) was put away by {note}", row.reason);
+    let incident = incidents::row("document_put_away", row.id, key, Utc::now().timestamp_millis(), "", text);
+    incidents::write(&transaction, incident.into()).await?;
+    if relay {
+        crate::outbox::relay(&transaction, &[&received(row)?.1]).await?;
+    }
+    transaction.commit().await.map(|()| true)
 }
 
 enum First {

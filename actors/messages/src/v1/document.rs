@@ -219,6 +219,19 @@ pub struct ShiftClosed {
     /// Who allowed a difference above the limit.
     #[serde(default)]
     pub approver: Option<OperatorNumber>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub devices: Option<Box<DeviceTotals>>,
+}
+
+/// What a till's devices had counted just before its shift was closed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeviceTotals {
+    /// The fiscal device's sales less returns in its shift.
+    pub fiscal: Money,
+    /// The number and net sum of each fiscal document that belongs to no receipt of the till.
+    pub strays: Vec<(u32, Money)>,
+    /// Sales less refunds since each terminal last settled with its bank; `None` if it did not answer.
+    pub terminals: Vec<(TenderKind, Option<Money>)>,
 }
 
 /// Banknotes or coins of one denomination.

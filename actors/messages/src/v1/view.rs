@@ -97,6 +97,9 @@ pub struct TillView {
     /// What is due if one tender pays it all, for those tenders that make it cheaper.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub due_by_tender: Vec<(TenderKind, Money)>,
+    /// From an administrator to the cashier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -32,7 +32,7 @@ use error::{ApiError, ApiErrorKind};
 const LINES_MAX: usize = 100;
 
 /// The OpenAPI description, for generating clients.
-const OPENAPI: &str = include_str!("../../../../deploy/accounts-openapi.json");
+pub(super) const OPENAPI: &str = include_str!("../../../../deploy/accounts-openapi.json");
 
 type Answer = Result<HttpResponse, ApiError>;
 

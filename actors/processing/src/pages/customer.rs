@@ -13,7 +13,8 @@ use web::sheet::{Section, Sheet, Told, seen_at};
 use web::texts::Words;
 
 use super::{
-    Accounts, Answer, PATH, against, ask, by, changes, customer_path, draw, file, list, look, statement, told, words_of,
+    Accounts, Answer, PATH, against, ask, by, changes, customer_path, draw, file, list, log, look, statement, told,
+    words_of,
 };
 use crate::desk::tables::{self, Names, numbered};
 use crate::desk::words::{birthday_text, moment, operation_of, wallet_of_key};
@@ -203,10 +204,18 @@ pub(super) async fn change(
         if let Some(stale) = changes::stale(&words, customer, &wanted) {
             return Ok(Err(stale));
         }
-        changes::carry(root, number, &wanted, person, now).map(Ok).map_err(|error| against(&words, &error))
+        let before = log::customer(root, number, now);
+        let word = changes::carry(root, number, &wanted, person, now).map_err(|error| against(&words, &error))?;
+        Ok(Ok((word, before, log::customer(root, number, now))))
     });
     let told = match changed.await.flatten() {
-        Ok(Ok(word)) => return Ok(seen_at(&format!("{}?done={word}", customer_path(number)))),
+        Ok(Ok((word, before, mut after))) => {
+            if word == "asked" {
+                after["requested"] = log::form(&sent);
+            }
+            log::write(&page, &number.to_string(), &before, &after).await;
+            return Ok(seen_at(&format!("{}?done={word}", customer_path(number))));
+        }
         Ok(Err(stale)) => stale,
         Err(refusal) => Told::refused(refusal, sent),
     };

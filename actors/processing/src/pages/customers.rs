@@ -13,16 +13,19 @@ use web::texts::Words;
 
 use super::{
     Accounts, Answer, PATH, Query, SCANNED_AT_ONCE, against, change, customer_path, draw, field, file, given, list,
-    look, told, words_of,
+    log, look, told, words_of,
 };
 use crate::desk::changes::{ChangeError, NewCustomer, open};
 use crate::desk::tables;
 use crate::desk::words::{MONEY_ASSET, birthday};
 use crate::machine::customer::{Customer, Held};
 use crate::machine::root::RequestState;
+use serde_json::Value;
 
 /// Most customers that a search finds.
 const FOUND_MAX: usize = 50;
+/// Of those that wait for a second person; their own page has all.
+const REQUESTS_SHOWN: usize = 3;
 
 /// Search by card, phone, customer number or part of the name. An empty search lists the newest.
 async fn found<R>(page: &Page<R, Accounts>, text: &str) -> Result<Vec<Customer>, Refusal> {
@@ -88,7 +91,19 @@ async fn shown<R>(page: &Page<R, Accounts>, query: &Query, told: Told) -> Answer
         customers.forms.push(new_customer(words));
     }
     let kinds = list(words, "sums-title", &tables::sums(words, &sums), "sums-none");
-    let sheet = Sheet { told, tab: PATH, figures, sections: vec![customers, kinds], ..Sheet::default() };
+    // What waits for this visitor's decision comes first.
+    let mut sections = Vec::new();
+    if waiting > 0 && page.may(Right::ChangeAccounts) {
+        let me = page.visitor.name.clone();
+        let (others, names) = look(page, move |root, _| {
+            let others = root.requests().filter(|it| it.state == RequestState::Waits && it.by.0 != me);
+            (Vec::from_iter(others.take(REQUESTS_SHOWN).cloned()), tables::Names::of(root))
+        })
+        .await?;
+        sections = super::requests::waiting(page, &others, &names);
+    }
+    sections.extend([customers, kinds]);
+    let sheet = Sheet { told, tab: PATH, figures, sections, ..Sheet::default() };
     draw(page, &words.say("customers-title"), sheet)
 }
 
@@ -132,7 +147,11 @@ pub(super) async fn add(page: Page<ChangeAccounts, Accounts>, sent: actix_web::w
         Err(error) => Err(against(&page.words, &error)),
     };
     match opened {
-        Ok(owner) => Ok(seen_at(&format!("{}?done=saved", customer_path(owner)))),
+        Ok(owner) => {
+            let record = look(&page, move |root, now| log::customer(root, owner, now)).await?;
+            log::write(&page, &owner.to_string(), &Value::Null, &record).await;
+            Ok(seen_at(&format!("{}?done=saved", customer_path(owner))))
+        }
         Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,
     }
 }

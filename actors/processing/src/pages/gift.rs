@@ -89,7 +89,10 @@ pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: actix_web
         _ => Err(Refusal::bad_request(page.say("refused-action"))),
     };
     match done {
-        Ok(()) => Ok(seen_at(&format!("{PATH}?done=saved"))),
+        Ok(()) => {
+            super::log::write(&page, "gift cards", &serde_json::Value::Null, &super::log::form(&sent)).await;
+            Ok(seen_at(&format!("{PATH}?done=saved")))
+        }
         Err(refusal) => shown(&page, Told::refused(refusal, sent.into_inner())).await,
     }
 }

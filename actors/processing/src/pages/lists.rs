@@ -95,7 +95,10 @@ pub(super) async fn set_budget(page: Page<ChangeAccounts, Accounts>, sent: actix
         Ok(stale)
     });
     let told = match saved.await.flatten() {
-        Ok(None) => return Ok(seen_at(&format!("{BUDGETS}?done=saved"))),
+        Ok(None) => {
+            super::log::write(&page, "budgets", &serde_json::Value::Null, &super::log::form(&sent)).await;
+            return Ok(seen_at(&format!("{BUDGETS}?done=saved")));
+        }
         Ok(Some(stale)) => stale,
         Err(refusal) => Told::refused(refusal, sent.into_inner()),
     };

@@ -7,11 +7,13 @@ use web::rights::{ChangeAccounts, Right, ViewAccounts};
 use web::sheet::{Section, Sheet, Told, seen_at};
 use web::texts::Words;
 
-use super::{Accounts, Answer, Query, by, draw, file, list, look, told, words_of};
+use super::{Accounts, Answer, Query, by, draw, file, list, log, look, told, words_of};
 use crate::desk::changes;
+use crate::desk::english;
 use crate::desk::tables::{self, Names};
 use crate::desk::words::{operation_of, operation_text};
 use crate::machine::root::{Request, RequestState};
+use serde_json::json;
 
 pub(super) const PATH: &str = "/accounts/requests";
 /// Most waiting requests that are shown with their buttons.
@@ -33,14 +35,22 @@ async fn shown<R>(page: &Page<R, Accounts>, query: &Query, told: Told) -> Answer
     if let Some(file) = file("requests", &query.format, &made) {
         return file;
     }
+    let mut sections = waiting(page, &requests, &names);
+    sections.push(list(words, "requests-all", &made, "requests-none").files(PATH));
+    draw(page, &words.say("requests-title"), Sheet { told, tab: PATH, sections, ..Sheet::default() })
+}
+
+/// A section with its buttons for each of these requests that is waiting.
+pub(super) fn waiting<R>(page: &Page<R, Accounts>, requests: &[Request], names: &Names) -> Vec<Section> {
+    let (words, offset) = (&page.words, *page.clock.now().offset());
     let waiting = requests.iter().filter(|request| request.state == RequestState::Waits).take(WAITING_SHOWN);
-    let mut sections: Vec<Section> = waiting
+    waiting
         .map(|request| {
             let is_own = request.by.0 == page.visitor.name;
             let by = words.with("request-title", [("name", request.by.0.as_str().into())]);
             let mut section = Section::new(by);
             section.facts = vec![
-                (words.say("column-what"), tables::asked_text(words, &request.what, &names)),
+                (words.say("column-what"), tables::asked_text(words, &request.what, names)),
                 (words.say("column-since"), words.time(request.wall_ms, offset)),
                 (words.say("column-operation"), operation_text(request.operation)),
             ];
@@ -49,9 +59,7 @@ async fn shown<R>(page: &Page<R, Accounts>, query: &Query, told: Told) -> Answer
             }
             if is_own { section.note(words.say("refused-same-person")) } else { section }
         })
-        .collect();
-    sections.push(list(words, "requests-all", &made, "requests-none").files(PATH));
-    draw(page, &words.say("requests-title"), Sheet { told, tab: PATH, sections, ..Sheet::default() })
+        .collect()
 }
 
 /// Withdrawing your own request needs no confirmation, since it can be made again. Deciding another's is final.
@@ -83,7 +91,14 @@ async fn decide(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<
     };
     let person = by(page);
     let judged = super::change(page, vec![operation.line(1)], move |root, now| {
-        changes::judge(root, operation, &person, allow, now)
+        let request = root.requests().find(|request| request.operation == operation);
+        let what =
+            request.map(|it| format!("{}: {}", it.by.0, tables::asked_text(&english(), &it.what, &Names::of(root))));
+        changes::judge(root, operation, &person, allow, now).map(|_| what)
     });
-    judged.await.map(|_| ())
+    let what = judged.await?;
+    let [before, after] =
+        ["waiting", if allow { "allowed" } else { "refused" }].map(|state| json!({ "name": what, "request": state }));
+    log::write(page, &operation_text(operation), &before, &after).await;
+    Ok(())
 }

@@ -54,7 +54,10 @@ fn form(words: &Words, action: &'static str, peers: &[PeerStanding], names: &Nam
 
 pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
     match request(&page, &sent).await {
-        Ok(()) => Ok(seen_at(&format!("{PATH}?done=asked"))),
+        Ok(()) => {
+            super::log::write(&page, "stores", &serde_json::Value::Null, &super::log::form(&sent)).await;
+            Ok(seen_at(&format!("{PATH}?done=asked")))
+        }
         Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,
     }
 }

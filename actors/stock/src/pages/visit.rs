@@ -80,7 +80,7 @@ pub(super) fn address(path: &str, query: &[(&str, &str)]) -> String {
 impl Visit {
     pub(super) fn new(office: Office, asked: Asked, stores: Stores, body: Vec<u8>) -> Visit {
         let words = Words::new(&crate::TEXTS, asked.language);
-        let visitor = Visitor { name: asked.who.clone(), role: asked.role, stores, language: asked.language };
+        let visitor = Visitor { language: asked.language, ..Visitor::new(asked.who.clone(), asked.role, stores) };
         let told = Told::done(words.find(&format!("done-{}", text(&asked.query, "done"))));
         Visit { office, asked, visitor, words, body, told }
     }

@@ -73,3 +73,10 @@ bad-control = it has a line break, a tab or another control character
 bad-length = it has more than { $max } characters
 bad-range = { $given } is not between { $min } and { $max }
 bad-count = { $given } are more than the { $max } allowed
+## Second factor
+sign-in-second = I use an authenticator app
+sign-in-code = Code from the app
+refusal-wrong-code = Enter your password and the current code from your authenticator app.
+## The log of changes
+history = History of changes
+undo-refused = This cannot be undone: it has been changed again since, or its old value is not kept.

@@ -36,19 +36,3 @@ ops-seconds = { $n } s
 ops-minutes = { $n } min { $rest } s
 ops-hours = { $n } h { $rest } min
 ops-days = { $n } d { $rest } h
-
-## Statuses of an actor, and orders to it
-word-waiting = waiting
-word-starting = starting
-word-running = running
-word-busy = busy
-word-stuck = stuck
-word-paused = paused
-word-restarting = restarting
-word-stopped = stopped
-word-failed = failed
-word-restart = restart
-word-pause = pause
-word-stop = stop
-word-resume = resume
-word-start = start

@@ -76,3 +76,19 @@ word-reprint = Reprint
 word-train = Training mode
 word-resolve-conflict = Resolve conflict
 word-approve = Approve
+
+## Statuses of an actor, and orders to it
+word-waiting = waiting
+word-starting = starting
+word-running = running
+word-busy = busy
+word-stuck = stuck
+word-paused = paused
+word-restarting = restarting
+word-stopped = stopped
+word-failed = failed
+word-restart = restart
+word-pause = pause
+word-stop = stop
+word-resume = resume
+word-start = start

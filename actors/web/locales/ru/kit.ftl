@@ -72,6 +72,9 @@ right-name = { $id ->
     [SetUpRestaurant] настройка ресторана
     [AdmitGuests] контроль билетов
     [ManageTickets] управление билетами
+    [OperateTills] управление кассами
+    [ManageUsers] управление пользователями
+    [KeepOwnAccount] своя учётная запись
     [OperateNode] обслуживание сервера
    *[other] { $right }
 }
@@ -99,3 +102,10 @@ bad-control = есть перенос строки, табуляция или д
 bad-length = символов должно быть не больше { $max }
 bad-range = нужно значение от { $min } до { $max }, а не { $given }
 bad-count = указано { $given }, а можно не больше { $max }
+## Second factor
+sign-in-second = У меня есть приложение-аутентификатор
+sign-in-code = Код из приложения
+refusal-wrong-code = Введите пароль и текущий код из приложения-аутентификатора.
+## The log of changes
+history = История изменений
+undo-refused = Это нельзя отменить: с тех пор были другие изменения, или старое значение не хранится.

@@ -36,19 +36,3 @@ ops-seconds = { $n } с
 ops-minutes = { $n } мин { $rest } с
 ops-hours = { $n } ч { $rest } мин
 ops-days = { $n } дн. { $rest } ч
-
-## Statuses of an actor, and orders to it
-word-waiting = ожидает
-word-starting = запускается
-word-running = работает
-word-busy = занят
-word-stuck = завис
-word-paused = приостановлен
-word-restarting = перезапускается
-word-stopped = остановлен
-word-failed = сбой
-word-restart = перезапустить
-word-pause = пауза
-word-stop = остановить
-word-resume = продолжить
-word-start = запустить

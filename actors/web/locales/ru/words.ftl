@@ -76,3 +76,19 @@ word-reprint = Копия чека
 word-train = Учёба на кассе
 word-resolve-conflict = Решение, что сделало устройство
 word-approve = Разрешение другим
+
+## Statuses of an actor, and orders to it
+word-waiting = ожидает
+word-starting = запускается
+word-running = работает
+word-busy = занят
+word-stuck = завис
+word-paused = приостановлен
+word-restarting = перезапускается
+word-stopped = остановлен
+word-failed = сбой
+word-restart = перезапустить
+word-pause = пауза
+word-stop = остановить
+word-resume = продолжить
+word-start = запустить

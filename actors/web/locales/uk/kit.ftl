@@ -72,6 +72,9 @@ right-name = { $id ->
     [SetUpRestaurant] налаштування ресторану
     [AdmitGuests] контроль квитків
     [ManageTickets] керування квитками
+    [OperateTills] керування касами
+    [ManageUsers] керування користувачами
+    [KeepOwnAccount] власний обліковий запис
     [OperateNode] обслуговування сервера
    *[other] { $right }
 }
@@ -99,3 +102,10 @@ bad-control = є перенесення рядка, табуляція або і
 bad-length = символів має бути не більше ніж { $max }
 bad-range = потрібне значення від { $min } до { $max }, а не { $given }
 bad-count = вказано { $given }, а можна не більше ніж { $max }
+## Second factor
+sign-in-second = У мене є застосунок-автентифікатор
+sign-in-code = Код із застосунку
+refusal-wrong-code = Введіть пароль і поточний код із застосунку-автентифікатора.
+## The log of changes
+history = Історія змін
+undo-refused = Це не можна скасувати: відтоді були інші зміни, або старе значення не зберігається.

@@ -36,19 +36,3 @@ ops-seconds = { $n } с
 ops-minutes = { $n } хв { $rest } с
 ops-hours = { $n } год { $rest } хв
 ops-days = { $n } дн. { $rest } год
-
-## Statuses of an actor, and orders to it
-word-waiting = очікує
-word-starting = запускається
-word-running = працює
-word-busy = зайнятий
-word-stuck = завис
-word-paused = призупинений
-word-restarting = перезапускається
-word-stopped = зупинений
-word-failed = збій
-word-restart = перезапустити
-word-pause = пауза
-word-stop = зупинити
-word-resume = продовжити
-word-start = запустити

@@ -76,3 +76,19 @@ word-reprint = Копія чека
 word-train = Навчання на касі
 word-resolve-conflict = Рішення, що зробив пристрій
 word-approve = Дозвіл іншим
+
+## Statuses of an actor, and orders to it
+word-waiting = очікує
+word-starting = запускається
+word-running = працює
+word-busy = зайнятий
+word-stuck = завис
+word-paused = призупинений
+word-restarting = перезапускається
+word-stopped = зупинений
+word-failed = збій
+word-restart = перезапустити
+word-pause = пауза
+word-stop = зупинити
+word-resume = продовжити
+word-start = запустити

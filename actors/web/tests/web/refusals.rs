@@ -17,6 +17,14 @@ use web::routes::{Limits, configure, get};
 struct Nobody;
 
 impl People for Nobody {
+    fn passes_second_factor<'a>(&'a self, _: &'a str, _: &'a str) -> BoxFuture<'a, Result<bool, String>> {
+        Box::pin(async { Ok(true) })
+    }
+
+    fn of_token(&self, _: [u8; 32], _: i64) -> BoxFuture<'_, Result<Option<Visitor>, String>> {
+        Box::pin(async { Ok(None) })
+    }
+
     fn find<'a>(&'a self, _: &'a str) -> BoxFuture<'a, Result<Option<Person>, String>> {
         Box::pin(ready(Ok(None)))
     }

@@ -8,7 +8,7 @@ use super::{Office, encoded};
 
 /// Makes the requests of a person who has signed in. A token would be answered in English.
 async fn signed_in(office: &Office, role: Role) -> impl Fn(Method, &str) -> RequestBuilder + use<> {
-    backoffice::sign_in::put(office.node.database(), "person", role, "a-long-password").await.unwrap();
+    access::sign_in::put(office.node.database(), "person", role, "a-long-password").await.unwrap();
     let (browser, at) = (office.browser.clone(), office.node.pages_url());
     let ask = move |method, path: &str| browser.request(method, format!("{at}{path}")).header(ORIGIN, &at);
     let form = ask(Method::POST, "/sign-in").header(CONTENT_TYPE, "application/x-www-form-urlencoded");

@@ -22,7 +22,7 @@ const FORM: &str = "application/x-www-form-urlencoded";
 /// Makes the requests of North's administrator, who has signed in.
 async fn of_north(office: &Office) -> impl Fn(Method, &str) -> RequestBuilder + use<> {
     let (database, north) = (office.node.database(), Stores(vec![StoreId::new("North").unwrap()]));
-    backoffice::sign_in::put_for(database, "nina", Role::StoreAdmin, &north, "a-long-password").await.unwrap();
+    access::sign_in::put_for(database, "nina", Role::StoreAdmin, &north, "a-long-password").await.unwrap();
     let (browser, at) = (office.browser.clone(), office.node.pages_url());
     let ask = move |method, path: &str| browser.request(method, format!("{at}{path}")).header(ORIGIN, &at);
     let form = ask(Method::POST, "/sign-in").header(CONTENT_TYPE, FORM).body("name=nina&password=a-long-password");

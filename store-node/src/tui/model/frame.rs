@@ -137,6 +137,9 @@ pub(super) fn prompt(screen: &Screen, view: &TillView, stage: Stage, texts: &Tex
 
 /// What licence trouble means for the cashier, its reason, and the code to tell the administrator.
 pub(super) fn banner(view: &TillView, texts: &Texts) -> Option<String> {
+    if let Some(message) = &view.message {
+        return Some(texts.say_with("banner-message", [("text", message.as_str().into())]));
+    }
     let Some(notice) = &view.licence else { return view.returns_only.then(|| texts.say("banner-reopen")) };
     let effect = match (notice.next_shift, notice.days_left) {
         (NextShift::Refused, _) if view.returns_only => texts.say("banner-returns-only"),

@@ -54,7 +54,7 @@ pub struct Body {
 async fn publish(page: &Manager, version: RowVersion, edit: RowEdit) -> Answer {
     // Only a store-bound caller's permission depends on the row that was read.
     let expected = (!page.visitor.stores.is_all()).then_some(version);
-    let done = page.change.edit(&english(), expected, edit).await.map_err(Refusal::as_json)?;
+    let done = page.change.edit(&english(), &page.visitor, expected, edit).await.map_err(Refusal::as_json)?;
     Ok(HttpResponse::Ok().json(done))
 }
 

@@ -12,7 +12,8 @@ use web::rights::{ChangeCatalogue, ViewCatalogue};
 use super::{Answer, Asked, Catalogue, NoQuery, failed, published};
 use crate::browse;
 use crate::pages::till_settings::{in_force, is_visible};
-use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
+use crate::publisher::edits::RowEdit;
+use crate::requests::{PutTillSettings, SettingsKey};
 use crate::sections::{SectionKind, find};
 
 /// Path parameters. No store means the whole chain.
@@ -55,9 +56,9 @@ pub async fn show(page: Page<ViewCatalogue, Catalogue>, place: Path<Place>) -> A
 pub async fn put(page: Page<ChangeCatalogue, Catalogue>, place: Path<Place>, body: Bytes, _: NoQuery) -> Answer {
     let json = sheets::text::decode(&body[..]).map_err(|error| Refusal::bad_request(format!("{error}.")).as_json())?;
     let put = PutTillSettings { key: key(&place)?, json };
-    published(page.change.put_till_settings.ask(put).await)
+    published(&page, RowEdit::PutSettings(put)).await
 }
 
 pub async fn remove(page: Page<ChangeCatalogue, Catalogue>, place: Path<Place>, _: NoQuery) -> Answer {
-    published(page.change.remove_till_settings.ask(RemoveTillSettings { key: key(&place)? }).await)
+    published(&page, RowEdit::RemoveSettings(key(&place)?)).await
 }

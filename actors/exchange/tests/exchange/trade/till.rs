@@ -187,6 +187,7 @@ impl Till {
             pieces: Vec::new(),
             not_counted: false,
             approver: None,
+            devices: None,
         })));
         self.documents
     }

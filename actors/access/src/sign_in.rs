@@ -1,4 +1,4 @@
-//! Who may sign in to the pages of this node: rows of the back office, as the page kit expects them.
+//! Who may sign in to the pages of this node: users, tokens and sessions as the page kit expects them.
 
 use domain::ids::StoreId;
 use futures_util::FutureExt;
@@ -10,10 +10,10 @@ use migrations::entity::dataset_row;
 use sea_orm::{DbErr, EntityTrait};
 use web::doors::{People, Person, Visitor};
 use web::password::{self, PasswordError};
-use web::rights::{Role, Stores};
-use web::texts::Language;
+use web::rights::{Right, Role, Scopes, Stores};
 
 use crate::people::{self, Account};
+use crate::second_factor;
 
 /// The first user, when there is nobody else yet.
 pub const FIRST_NAME: &str = "admin";
@@ -62,6 +62,20 @@ pub fn stores_of(account: &Account) -> serde_json::Result<Stores> {
     account.stores.as_deref().map_or_else(|| Ok(Stores::default()), serde_json::from_str)
 }
 
+/// `rights` are ids with commas. Users always keep their own account.
+pub(crate) fn scopes(rights: &str, is_user: bool) -> Scopes {
+    Scopes::only(rights.split(',').chain(is_user.then_some(Right::KeepOwnAccount.id())))
+}
+
+/// The user with this name, with the rights that they have now; `None` if they may not sign in.
+pub async fn visitor(database: &Database, name: &str) -> Result<Option<Visitor>, String> {
+    let account = people::find(&database.reader, name).await.map_err(told)?;
+    let Some(account) = account.filter(|account| account.enabled) else { return Ok(None) };
+    let stores = stores_of(&account).map_err(|error| error.to_string())?;
+    let scopes = account.rights.as_deref().map(|rights| scopes(rights, true)).unwrap_or_default();
+    Ok(person(account).map(|person| Visitor { scopes, ..Visitor::new(person.name, person.role, stores) }))
+}
+
 fn told(error: DbErr) -> String {
     error.to_string()
 }
@@ -77,6 +91,24 @@ impl People for PeopleTable {
                 role: Role::Waiter,
                 password_hash: operator.pin_hash,
                 enabled: true,
+            }))
+        }
+        .boxed()
+    }
+
+    fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, String>> {
+        async move { second_factor::passes(&self.database, name, code).await.map_err(told) }.boxed()
+    }
+
+    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Visitor>, String>> {
+        async move {
+            let select = "SELECT name, role, stores, rights FROM api_token WHERE hash = $1 AND expires_ms > $2";
+            let found =
+                migrations::rows(&self.database.reader, select, [token_hash.to_vec().into(), now_ms.into()]).await;
+            Ok(found.map_err(told)?.pop().and_then(|(name, role, stores, rights): (String, String, String, String)| {
+                let visitor =
+                    Visitor::new(format!("{name} (token)"), role.parse().ok()?, serde_json::from_str(&stores).ok()?);
+                Some(Visitor { scopes: scopes(&rights, false), ..visitor })
             }))
         }
         .boxed()
@@ -101,23 +133,9 @@ impl People for PeopleTable {
             let name = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(told)?;
             let Some(name) = name else { return Ok(None) };
             if let Some(number) = name.strip_prefix(WAITER) {
-                let (role, stores, language) = (Role::Waiter, Stores::default(), Language::default());
-                return Ok(self.waiter(number).await?.map(|Operator { name, .. }| Visitor {
-                    name,
-                    role,
-                    stores,
-                    language,
-                }));
+                return Ok(self.waiter(number).await?.map(|it| Visitor::new(it.name, Role::Waiter, Stores::default())));
             }
-            let account = people::find(&self.database.reader, &name).await.map_err(told)?;
-            let Some(account) = account.filter(|account| account.enabled) else { return Ok(None) };
-            let stores = stores_of(&account).map_err(|error| error.to_string())?;
-            Ok(person(account).map(|person| Visitor {
-                name: person.name,
-                role: person.role,
-                stores,
-                language: Language::default(),
-            }))
+            visitor(&self.database, &name).await
         }
         .boxed()
     }
@@ -164,10 +182,13 @@ pub async fn put_for(
         password_hash: password::hash(password)?,
         enabled: true,
         stores: stores.only().map(|codes| serde_json::Value::from(codes).to_string()),
+        // A new password must not widen somebody's rights.
+        rights: people::find(&database.reader, name)
+            .await?
+            .filter(|it| it.role == role.as_str())
+            .and_then(|it| it.rights),
     };
-    let transaction = database.begin().await?;
-    people::put(&transaction, account).await?;
-    transaction.commit().await.map_err(PutError::NotStored)
+    people::put(database, "", name, Some(account)).await.map_err(PutError::NotStored)
 }
 
 /// If nobody is in the database, create "admin" with this role. Returns the password if it was generated, to be printed

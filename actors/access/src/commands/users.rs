@@ -23,6 +23,9 @@ pub enum What {
         /// Let the person's rights hold in the whole chain.
         #[arg(long, conflicts_with = "stores")]
         all_stores: bool,
+        /// Take away the second factor of somebody who has lost their phone.
+        #[arg(long)]
+        no_second_factor: bool,
         /// Use the variable to keep it out of the process list.
         #[arg(long, env = "OPENSTORE_PASSWORD", hide_env_values = true)]
         password: Option<String>,
@@ -42,7 +45,7 @@ fn role_in(role: &str, stores: &Stores) -> String {
 
 pub(super) async fn run(what: What) -> anyhow::Result<()> {
     match what {
-        What::Add { name, role, stores, all_stores, password, at } => {
+        What::Add { name, role, stores, all_stores, no_second_factor, password, at } => {
             let database = at.open().await?;
             let made_up = if password.is_none() { Some(password::random()) } else { None };
             let secret = password.or(made_up.clone()).unwrap_or_default();
@@ -51,6 +54,9 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
                 _ => Stores(stores),
             };
             sign_in::put_for(&database, &name, role, &stores, &secret).await?;
+            if no_second_factor {
+                people::set_second_factor(&database, "", name.trim(), None).await?;
+            }
             if role == Role::StoreAdmin && stores.is_all() && !all_stores {
                 eprintln!("{name} administers ALL stores: use --store CODE to limit that");
             }

@@ -1,0 +1,94 @@
+//! The pages of users, roles, tokens, one's own account, and changes.
+
+mod changes;
+mod grants;
+mod me;
+mod tokens;
+mod users;
+
+use std::sync::{Arc, LazyLock};
+
+use actix_web::HttpResponse;
+use migrations::database::Database;
+use program::feature::Host;
+use runtime::clock::Clock;
+use web::page::{Ground, Page};
+use web::refusal::Refusal;
+use web::rights::Right::{KeepOwnAccount, ManageUsers, ViewStores};
+use web::routes::{Guarded, get, post};
+use web::sheet::{Section, Sheet, Told};
+use web::site::{MenuItem, Pages};
+use web::texts::Texts;
+use web::throttle::Throttle;
+
+const USERS: &str = "/users";
+const USER: &str = "/users/user";
+const UNDO: &str = "/users/undo";
+const ROLES: &str = "/users/roles";
+const TOKENS: &str = "/users/tokens";
+const ME: &str = "/me";
+const CHANGES: &str = "/changes";
+const CHANGE: &str = "/changes/entry";
+
+const MENU: [MenuItem; 2] = [
+    MenuItem { href: CHANGES, label: "menu-changes", right: ViewStores },
+    MenuItem { href: USERS, label: "menu-users", right: ManageUsers },
+];
+
+static TEXTS: LazyLock<Texts> = web::locales!("access.ftl");
+
+#[derive(Clone)]
+struct Access {
+    database: Database,
+    clock: Clock,
+    is_store: bool,
+    /// Of passwords typed on the page of one's own account.
+    throttle: Arc<Throttle>,
+}
+
+impl Ground for Access {
+    fn texts() -> &'static Texts {
+        &TEXTS
+    }
+}
+
+type Answer = Result<HttpResponse, Refusal>;
+type Admin = Page<web::rights::ManageUsers, Access>;
+
+pub(crate) fn pages(host: &Host, is_store: bool) -> Pages {
+    let access =
+        Access { database: host.database.clone(), clock: host.clock.clone(), is_store, throttle: Arc::default() };
+    Pages::new(&MENU, routes, access).described(include_str!("../openapi.json"))
+}
+
+fn routes() -> Vec<Guarded> {
+    let routes = [
+        get(CHANGES, Some(ViewStores), |route| route.to(changes::page)),
+        get(CHANGE, Some(ViewStores), |route| route.to(changes::entry)),
+        get("/api/v1/changes", Some(ViewStores), |route| route.to(changes::api)),
+        get(USERS, Some(ManageUsers), |route| route.to(users::list)),
+        post(USERS, Some(ManageUsers), |route| route.to(users::add)),
+        get(USER, Some(ManageUsers), |route| route.to(users::page)),
+        post(USER, Some(ManageUsers), |route| route.to(users::change)),
+        post(UNDO, Some(ManageUsers), |route| route.to(users::undo)),
+        get(ROLES, Some(ManageUsers), |route| route.to(grants::roles)),
+        get(TOKENS, Some(ManageUsers), |route| route.to(tokens::page)),
+        post(TOKENS, Some(ManageUsers), |route| route.to(tokens::change)),
+        get(ME, Some(KeepOwnAccount), |route| route.to(me::page)),
+        post(ME, Some(KeepOwnAccount), |route| route.to(me::change)),
+    ];
+    routes.map(Guarded::for_stores).into()
+}
+
+fn draw(page: &Admin, title: &str, tab: &'static str, told: Told, sections: Vec<Section>) -> Answer {
+    let tabs = [
+        (USERS, "menu-users"),
+        (ROLES, "tab-roles"),
+        (TOKENS, "tab-tokens"),
+        ("/tills/people", "tab-cashiers"),
+        (web::openapi::PAGE, "tab-interface"),
+    ];
+    let tabs = tabs.into_iter().filter(|(path, _)| page.site.leads_to(path, &page.visitor));
+    let tabs = tabs.map(|(path, label)| (path, page.say(label))).collect();
+    page.draw_sheet(title, USERS, &Sheet { told, tabs, tab, sections, ..Sheet::default() })
+}

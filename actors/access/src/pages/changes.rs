@@ -1,0 +1,256 @@
+//! The log of changes: searching it, one entry with all its fields, and the way to the feature that can undo it.
+
+use actix_web::HttpResponse;
+use actix_web::web::Query;
+use migrations::changes::HIDDEN;
+use migrations::filter::Filter;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+use web::address::{escaped, with_query};
+use web::forms::{Field, Filled, Form, Kind, button, choice, text};
+use web::page::Page;
+use web::refusal::Refusal;
+use web::rights::{Right, Role, ViewStores};
+use web::sheet::{Section, Sheet};
+use web::table::{Cell, TableOf};
+use web::texts::{NOTHING, Words, spoken};
+
+use super::grants::role_name;
+use super::{Access, Answer, CHANGE, CHANGES, UNDO};
+
+type Reader = Page<ViewStores, Access>;
+
+const ENTRIES_SHOWN: usize = 100;
+/// Entries that one search for a text reads; the next page goes on from there.
+const SEARCHED_MAX: usize = 50_000;
+const FIELDS_LISTED: usize = 3;
+const VALUE_CHARS_MAX: usize = 300;
+
+/// Each area with the right to read it, whether users who are bound to stores see its entries of the whole chain, and
+/// the route that undoes a change.
+const AREAS: [(&str, Right, bool, &str); 11] = [
+    ("items", Right::ViewCatalogue, true, "/catalogue/undo"),
+    ("prices", Right::ViewCatalogue, false, ""),
+    ("promotions", Right::ViewCatalogue, false, ""),
+    ("barcode_rules", Right::ViewCatalogue, true, ""),
+    ("till_settings", Right::ViewCatalogue, true, "/catalogue/undo"),
+    ("operators", Right::ChangePeople, false, "/tills/people/undo"),
+    ("users", Right::ManageUsers, false, UNDO),
+    ("tokens", Right::ManageUsers, false, ""),
+    ("accounts", Right::ViewAccounts, false, ""),
+    ("alarms", Right::ViewStores, true, ""),
+    ("saved_reports", Right::ManageUsers, false, ""),
+];
+
+#[derive(Serialize)]
+struct Entry {
+    id: String,
+    at_ms: i64,
+    who: String,
+    area: String,
+    subject: String,
+    name: String,
+    action: String,
+    fields: Map<String, Value>,
+}
+
+fn areas(page: &Reader) -> impl Iterator<Item = (&'static str, bool)> {
+    AREAS.into_iter().filter(|(_, right, ..)| page.may(*right)).map(|(area, _, is_shared, _)| (area, is_shared))
+}
+
+/// The newest first, and the id before which the next page begins.
+async fn search(page: &Reader, query: &Filled) -> Result<(Vec<Entry>, Option<String>), Refusal> {
+    let (mut filter, reader) = (Filter::default(), &page.database.reader);
+    let [id, area, subject, before, wanted] = ["id", "area", "subject", "before", "text"].map(|name| text(query, name));
+    for (condition, value) in [("id = ?", id), ("area = ?", area), ("subject = ?", subject), ("id < ?", before)] {
+        if !value.is_empty() {
+            filter.and(condition, value);
+        }
+    }
+    // The empty text keeps the planner from the index of areas, which would have to sort them all.
+    filter.among("area || ''", Some(areas(page).map(|(area, _)| area).collect()));
+    if let Some(stores) = page.visitor.stores.only() {
+        let shared: Vec<_> = areas(page).filter(|it| it.1).map(|(area, _)| format!("'{area}'")).collect();
+        let own: Vec<_> = stores.into_iter().map(|store| filter.bind(store)).collect();
+        filter.sql +=
+            &format!(" AND (store IN ({}) OR store = '' AND area IN ({}))", own.join(", "), shared.join(", "));
+    }
+    let mut searched_to = None;
+    if !wanted.is_empty() {
+        let last =
+            format!("SELECT id FROM change_log WHERE {} ORDER BY id DESC LIMIT 1 OFFSET {SEARCHED_MAX}", filter.sql);
+        searched_to =
+            migrations::rows::<String>(reader, &last, filter.values.clone()).await.map_err(Refusal::failed)?.pop();
+        filter.and("id >= ?", searched_to.clone().unwrap_or_default());
+        filter.contains(&["subject", "name", "who"], wanted);
+    }
+    let select = format!(
+        "SELECT id, at_ms, who, area, subject, name, action, fields FROM change_log WHERE {} ORDER BY id DESC LIMIT {ENTRIES_SHOWN}",
+        filter.sql
+    );
+    let entry = |(id, at_ms, who, area, subject, name, action, fields): (_, _, _, _, _, _, _, String)| Entry {
+        id,
+        at_ms,
+        who,
+        area,
+        subject,
+        name,
+        action,
+        fields: serde_json::from_str(&fields).unwrap_or_default(),
+    };
+    let entries: Vec<Entry> = migrations::rows(reader, &select, filter.values)
+        .await
+        .map_err(Refusal::failed)?
+        .into_iter()
+        .map(entry)
+        .collect();
+    let next = entries.get(ENTRIES_SHOWN - 1).map(|last| last.id.clone()).or(searched_to);
+    Ok((entries, next))
+}
+
+fn plain(words: &Words, field: &str, value: &Value) -> String {
+    let text = match value {
+        Value::Null => NOTHING.to_owned(),
+        Value::Bool(is_so) => words.say(if *is_so { "yes" } else { "no" }),
+        Value::String(text) if field == "role" => {
+            text.parse().map_or_else(|_| words.word(text), |role| role_name(words, role))
+        }
+        Value::String(text) if field == "price" => words.number(text),
+        Value::String(text) => {
+            let right = Role::HqAdmin.rights().iter().find(|right| field == "rights" && right.id() == text);
+            right.map_or_else(|| text.clone(), |right| right.said(words))
+        }
+        Value::Array(all) if all.is_empty() => NOTHING.to_owned(),
+        Value::Array(all) => all.iter().map(|it| plain(words, field, it)).collect::<Vec<_>>().join(", "),
+        other => other.to_string().replace('"', ""),
+    };
+    text.chars().take(VALUE_CHARS_MAX).collect()
+}
+
+/// The label, the old and the new value of each innermost field that differs.
+fn differences(words: &Words, path: &str, field: &str, [old, new]: [&Value; 2], all: &mut Vec<[String; 3]>) {
+    let name = words.find(&format!("field-{}", field.replace('_', "-"))).unwrap_or_else(|| spoken(field));
+    let label = if path.is_empty() { name } else { format!("{path} › {name}") };
+    match (old, new) {
+        (Value::Object(before), Value::Object(after)) => {
+            let names: std::collections::BTreeSet<_> =
+                before.keys().chain(after.keys()).filter(|it| old[it] != new[it]).collect();
+            names.into_iter().for_each(|it| differences(words, &label, it, [&old[it], &new[it]], all));
+        }
+        (Value::Array(before), Value::Array(after)) if before.len() == after.len() && old[0].is_object() => {
+            for (nth, (old, new)) in (1..).zip(before.iter().zip(after)).filter(|(_, (old, new))| old != new) {
+                differences(words, &label, &u32::to_string(&nth), [old, new], all);
+            }
+        }
+        _ => all.push([label, plain(words, field, old), plain(words, field, new)]),
+    }
+}
+
+impl Entry {
+    fn differences(&self, words: &Words) -> Vec<[String; 3]> {
+        let (mut all, mut fields) = (Vec::new(), Vec::from_iter(&self.fields));
+        fields.sort_by_key(|(name, _)| *name != "price");
+        fields.into_iter().for_each(|(name, values)| differences(words, "", name, [&values[0], &values[1]], &mut all));
+        all.retain(|[_, old, new]| old != new || old == HIDDEN);
+        all
+    }
+
+    fn who(&self, words: &Words) -> String {
+        if self.who.is_empty() { words.say("by-command") } else { self.who.clone() }
+    }
+
+    fn title(&self, words: &Words) -> String {
+        format!(
+            "{}: {}",
+            words.say(&format!("area-{}", self.area.replace('_', "-"))),
+            [self.subject.as_str(), &self.name].join(" · ").trim_end_matches([' ', '·'])
+        )
+    }
+
+    fn record(&self, page: &Reader) -> Option<String> {
+        let (route, address) = match (self.area.as_str(), escaped(&self.subject)) {
+            _ if matches!(self.action.as_str(), "removed" | "imported") => return None,
+            ("items", code) => ("/catalogue/items/{code:.+}", format!("/catalogue/items/{code}")),
+            ("prices", id) => ("/price-documents/{id}", format!("/price-documents/{id}")),
+            ("promotions", id) if self.subject != "0" => ("/promotions/{id}", format!("/promotions/{id}")),
+            ("accounts", owner) if self.subject.parse::<u64>().is_ok() => {
+                ("/accounts/{owner}", format!("/accounts/{owner}"))
+            }
+            _ => return None,
+        };
+        page.site.leads_to(route, &page.visitor).then_some(address)
+    }
+}
+
+pub(super) async fn page(page: Reader, query: Query<Filled>) -> Answer {
+    let (words, offset, (entries, next)) = (&page.words, *page.clock.now().offset(), search(&page, &query).await?);
+    let summary = |entry: &Entry| {
+        let all = entry.differences(words);
+        let listed = all.iter().take(FIELDS_LISTED).map(|[label, old, new]| format!("{label}: {old:.60} → {new:.60}"));
+        let more = all.len().checked_sub(FIELDS_LISTED).filter(|more| *more > 0).map(|more| format!("+{more}"));
+        Cell::text(listed.chain(more).collect::<Vec<_>>().join("; ")).tone("wide")
+    };
+    let table = TableOf::new(words.say("menu-changes"), &entries)
+        .text(words.say("column-at"), |it| {
+            Cell::link(words.time(it.at_ms, offset), with_query(CHANGE, [("id", it.id.as_str())]))
+        })
+        .text(words.say("column-who"), |it| it.who(words))
+        .text(words.say("column-what"), |it| Cell {
+            link: it.record(&page),
+            ..Cell::text(it.title(words)).tone("wide")
+        })
+        .text(words.say("column-action"), |it| words.word(&it.action))
+        .text(words.say("column-change"), |it| summary(it));
+    let given = ["area", "subject", "text"].map(|name| (name, text(&query, name)));
+    let choices = areas(&page).map(|(area, _)| choice(area, words.say(&format!("area-{}", area.replace('_', "-")))));
+    let choices = Kind::Choice([choice("", words.say("area-all"))].into_iter().chain(choices).collect());
+    let kinds = given.into_iter().zip([choices, Kind::Text, Kind::Search]);
+    let fields = kinds.map(|((name, value), kind)| {
+        Field::new(name, words.say(&format!("changes-{name}")), kind).optional().with(value)
+    });
+    let mut list = Section::of(table.or(words.say("changes-none"))).note(words.say("changes-note"));
+    list.filter = Some(Form::get(CHANGES, fields.collect(), words.say("search")));
+    list.links.extend(
+        next.map(|id| (words.say("older"), with_query(CHANGES, given.into_iter().chain([("before", id.as_str())])))),
+    );
+    page.draw_sheet(&words.say("menu-changes"), CHANGES, &Sheet { sections: vec![list], ..Sheet::default() })
+}
+
+pub(super) async fn entry(page: Reader, query: Query<Filled>) -> Answer {
+    let found = search(&page, &query).await?.0.pop().filter(|entry| entry.id == text(&query, "id"));
+    let (words, entry) = (&page.words, found.ok_or_else(Refusal::no_such_page)?);
+    let table = TableOf::new(words.word(&entry.action), entry.differences(words))
+        .text(words.say("column-field"), |it| it[0].clone())
+        .text(words.say("column-before"), |it| Cell::text(&it[1]).tone("wide"))
+        .text(words.say("column-after"), |it| Cell::text(&it[2]).tone("wide"));
+    let mut section = Section::of(table.or(words.say("nothing")));
+    section.facts = vec![
+        (words.say("column-at"), words.time(entry.at_ms, *page.clock.now().offset())),
+        (words.say("column-who"), entry.who(words)),
+    ];
+    section.links.push((
+        words.say("history"),
+        with_query(CHANGES, [("area", entry.area.as_str()), ("subject", &entry.subject)]),
+    ));
+    section.links.extend(entry.record(&page).map(|address| (words.say("open-record"), address)));
+    let is_hidden = entry.fields.iter().any(|(name, values)| values[0] == HIDDEN || name == "second_factor");
+    let is_possible = !is_hidden && entry.action != "imported" && (entry.area != "users" || entry.action == "changed");
+    let route = AREAS
+        .into_iter()
+        .find(|it| it.0 == entry.area)
+        .map(|it| it.3)
+        .filter(|route| is_possible && page.site.leads_to(route, &page.visitor));
+    match route {
+        Some(route) => section.forms.push(
+            Form::post("", route, vec![button("undo", words.say("undo")).asks(words.say("undo-sure"))])
+                .hidden("id", &entry.id),
+        ),
+        None => section.note = words.say("undo-not-here"),
+    }
+    page.draw_sheet(&entry.title(words), CHANGES, &Sheet { sections: vec![section], ..Sheet::default() })
+}
+
+pub(super) async fn api(page: Reader, query: Query<Filled>) -> Answer {
+    let (entries, next) = search(&page, &query).await.map_err(Refusal::as_json)?;
+    Ok(HttpResponse::Ok().json(json!({ "changes": entries, "next_before": next })))
+}

@@ -1,0 +1,128 @@
+//! Storage of user accounts and sessions. Passwords and tokens are checked by the pages, not here.
+
+use migrations::changes::{self, Change};
+use migrations::database::Database;
+use migrations::entity::{session, user_account};
+use runtime::clock::Clock;
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, PaginatorTrait,
+    QueryFilter, QueryOrder,
+};
+use serde_json::{Value, json};
+
+pub use migrations::entity::user_account::Model as Account;
+
+pub async fn count(database: &impl ConnectionTrait) -> Result<u64, DbErr> {
+    user_account::Entity::find().count(database).await
+}
+
+pub async fn all(database: &impl ConnectionTrait) -> Result<Vec<Account>, DbErr> {
+    user_account::Entity::find().order_by_asc(user_account::Column::Name).all(database).await
+}
+
+pub async fn find(database: &impl ConnectionTrait, name: &str) -> Result<Option<Account>, DbErr> {
+    user_account::Entity::find_by_id(name.replace('\0', " ")).one(database).await
+}
+
+/// What the log of changes has of an account.
+pub(crate) fn record(account: &Account) -> Value {
+    let stores: Value =
+        account.stores.as_deref().and_then(|stores| serde_json::from_str(stores).ok()).unwrap_or(json!([]));
+    let rights: Vec<&str> = account.rights.iter().flat_map(|rights| rights.split(',')).collect();
+    json!({ "role": account.role, "stores": stores, "rights": rights, "enabled": account.enabled, "password_hash": account.password_hash })
+}
+
+pub(crate) async fn log(
+    transaction: &DatabaseTransaction,
+    who: &str,
+    area: &'static str,
+    name: &str,
+    [before, after]: [Value; 2],
+) -> Result<(), DbErr> {
+    let mut stores = [&before, &after].into_iter().filter(|it| !it.is_null()).map(|it| &it["stores"]);
+    let first = stores.next().filter(|first| first[1].is_null() && stores.all(|other| other == *first));
+    let store = first.and_then(|first| first[0].as_str()).unwrap_or_default().to_owned();
+    let change = Change { store, ..Change::between(area, name, &before, &after) };
+    changes::write(transaction, who, Clock::system().now_ms(), [change]).await
+}
+
+/// Add or update an account, or with `None` remove it. Its sessions end, so the change takes effect at once.
+pub(crate) async fn put(database: &Database, who: &str, name: &str, account: Option<Account>) -> Result<(), DbErr> {
+    use user_account::Column;
+    let transaction = database.begin().await?;
+    let before = find(&transaction, name).await?;
+    log(&transaction, who, "users", name, [&before, &account].map(|it| it.as_ref().map_or(Value::Null, record)))
+        .await?;
+    session::Entity::delete_many().filter(session::Column::UserName.eq(name)).exec(&transaction).await?;
+    if let Some(account) = account {
+        let replace = OnConflict::column(Column::Name)
+            .update_columns([Column::Role, Column::PasswordHash, Column::Enabled, Column::Stores, Column::Rights])
+            .to_owned();
+        user_account::Entity::insert(account.into_active_model())
+            .on_conflict(replace)
+            .exec_without_returning(&transaction)
+            .await?;
+    } else {
+        user_account::Entity::delete_by_id(name).exec(&transaction).await?;
+        migrations::run(&transaction, "DELETE FROM second_factor WHERE name = $1", [name.into()]).await?;
+    }
+    transaction.commit().await
+}
+
+/// The secret with the step of the code that proved it; `None` takes the second factor away.
+pub(crate) async fn set_second_factor(
+    database: &Database,
+    who: &str,
+    name: &str,
+    secret: Option<(Vec<u8>, i64)>,
+) -> Result<(), DbErr> {
+    let transaction = database.begin().await?;
+    let had = migrations::run(&transaction, "DELETE FROM second_factor WHERE name = $1", [name.into()]).await? > 0;
+    let stores = find(&transaction, name).await?.map(|account| record(&account)["stores"].take());
+    log(
+        &transaction,
+        who,
+        "users",
+        name,
+        [had, secret.is_some()].map(|has| json!({ "second_factor": has, "stores": stores })),
+    )
+    .await?;
+    if let Some((secret, step)) = secret {
+        migrations::run(
+            &transaction,
+            "INSERT INTO second_factor VALUES ($1, $2, $3)",
+            [name.into(), secret.into(), step.into()],
+        )
+        .await?;
+    }
+    transaction.commit().await
+}
+
+pub async fn open_session(
+    database: &impl ConnectionTrait,
+    token_hash: Vec<u8>,
+    user_name: String,
+    now_ms: i64,
+    expires_ms: i64,
+) -> Result<(), DbErr> {
+    session::Entity::delete_many().filter(session::Column::ExpiresMs.lte(now_ms)).exec(database).await?;
+    let row = session::Model { token_hash, user_name, created_ms: now_ms, expires_ms };
+    session::Entity::insert(row.into_active_model()).exec_without_returning(database).await?;
+    Ok(())
+}
+
+/// Whose unexpired session this is.
+pub async fn of_session(
+    database: &impl ConnectionTrait,
+    token_hash: &[u8],
+    now_ms: i64,
+) -> Result<Option<String>, DbErr> {
+    let found = session::Entity::find_by_id(token_hash.to_vec()).one(database).await?;
+    Ok(found.filter(|open| open.expires_ms > now_ms).map(|open| open.user_name))
+}
+
+pub async fn end_session(database: &impl ConnectionTrait, token_hash: &[u8]) -> Result<(), DbErr> {
+    session::Entity::delete_by_id(token_hash.to_vec()).exec(database).await?;
+    Ok(())
+}

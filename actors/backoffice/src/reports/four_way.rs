@@ -1,0 +1,165 @@
+//! Each closed shift as four parties counted it: the till's journal, this database, the fiscal device and the bank
+//! terminals. A shift gets one `ok` row, or a row for each difference with the document that explains it.
+//!
+//! Receipts are decoded only where the sums differ. A party that gave no figure has an empty cell.
+
+use std::collections::HashMap;
+
+use domain::money::Money;
+use domain::receipt::ReceiptKind;
+use domain::tender::TenderKind;
+use futures_util::future::BoxFuture;
+use messages::v1::document::{DeviceTotals, ShiftClosed, ShiftTotals};
+use messages::v1::receipt::Receipt;
+use migrations::entity::shift;
+use sea_orm::sea_query::{Expr, Query};
+use sea_orm::{ColumnTrait, Condition, ConnectionTrait, DatabaseConnection, EntityTrait};
+use web::report::Table;
+
+use super::reconcile;
+use super::rows::{DOCUMENTS_MAX, not_too_many, of_shifts, read_of, shifts, within};
+use super::{Arguments, Choice, Report, ReportError};
+use crate::find_receipt::is_closed;
+
+const ONLY: Choice = Choice { name: "only", values: &["differences"] };
+pub const FOUR_WAY: Report = Report { name: "four_way", by: &[], takes: &[ONLY], run };
+
+/// Documents that are named for one difference.
+const NAMED_MAX: usize = 10;
+
+/// A word for what differs, and the documents: receipts by their numbers, fiscal ones after "#".
+type Finding = (&'static str, Vec<String>);
+
+struct Counted {
+    shift: shift::Model,
+    totals: ShiftTotals,
+    /// The count and net sum of the stored sales and returns.
+    stored: (i64, i64),
+    devices: Option<DeviceTotals>,
+}
+
+fn devices_of(shift: &shift::Model) -> Result<Option<DeviceTotals>, ReportError> {
+    let closed: Option<ShiftClosed> = shift.closing.as_deref().map(|body| read_of(shift, body)).transpose()?;
+    Ok(closed.and_then(|closed| closed.devices).map(|devices| *devices))
+}
+
+impl Counted {
+    fn journal(&self) -> Money {
+        self.totals.sales - self.totals.returns
+    }
+
+    fn paid_by(&self, kind: TenderKind) -> Money {
+        self.totals.tenders.iter().filter(|it| it.tender == kind).map(|it| it.sales - it.returns).sum()
+    }
+
+    fn terminals(&self) -> impl Iterator<Item = (TenderKind, Option<Money>)> {
+        self.devices.iter().flat_map(|devices| devices.terminals.iter().copied())
+    }
+
+    /// Each with whether it was closed.
+    async fn receipts(&self, database: &DatabaseConnection) -> Result<Vec<(bool, Receipt)>, ReportError> {
+        let select = "SELECT kind, body FROM receipt WHERE business_day = $1 AND store = $2 AND till + 0 = $3 AND shift + 0 = $4 ORDER BY at_ms LIMIT $5";
+        let shift::Model { business_day, ref store, till, shift, .. } = self.shift;
+        let values = [business_day.into(), store.into(), till.into(), shift.into(), (DOCUMENTS_MAX as i64 + 1).into()];
+        let rows: Vec<(String, Vec<u8>)> =
+            not_too_many(migrations::rows(database, select, values).await?, DOCUMENTS_MAX)?;
+        rows.iter().map(|(kind, body)| Ok((is_closed(kind), read_of(&self.shift, body)?))).collect()
+    }
+
+    async fn findings(&self, database: &DatabaseConnection) -> Result<Vec<Finding>, ReportError> {
+        let mut findings = Vec::new();
+        if self.stored != ((self.totals.sales_count + self.totals.returns_count).cast_signed(), self.journal().minor())
+        {
+            findings.push(("office_differs", reconcile::suspects(database, &self.shift).await?));
+        }
+        if let Some(devices) = self.devices.as_ref().filter(|devices| devices.fiscal != self.journal()) {
+            let receipts = self.receipts(database).await?;
+            let unknown = receipts.iter().filter(|(is_closed, it)| *is_closed && it.fiscal.is_none());
+            let strays = devices.strays.iter().map(|(number, total)| format!("#{number} ({total})"));
+            findings.push(("fiscal_differs", strays.chain(unknown.map(|it| it.1.sequence.to_string())).collect()));
+        }
+        for (kind, reading) in self.terminals() {
+            match reading {
+                None => findings.push(("terminal_silent", Vec::new())),
+                Some(reading) if reading == self.paid_by(kind) => {}
+                Some(reading) => findings.push(self.at_terminal(database, kind, reading).await?),
+            }
+        }
+        Ok(findings)
+    }
+
+    /// A terminal counts from its last settlement, which may be before this shift. Of the two ways to read it, the one
+    /// that is nearer to the journal is taken.
+    async fn leave_out_earlier_payments(&mut self, database: &DatabaseConnection) -> Result<(), ReportError> {
+        if self.terminals().all(|(kind, reading)| reading.is_none_or(|it| it == self.paid_by(kind))) {
+            return Ok(());
+        }
+        let before = shift::Entity::find_by_id((self.shift.store.clone(), self.shift.till, self.shift.shift - 1));
+        let before = before.one(database).await?.as_ref().map(devices_of).transpose()?.flatten().unwrap_or_default();
+        let own = |(kind, reading): (TenderKind, Option<Money>)| {
+            let before = before.terminals.iter().find(|it| it.0 == kind).and_then(|it| it.1).unwrap_or_default();
+            (kind, reading.map(|it| std::cmp::min_by_key(it, it - before, |way| (*way - self.paid_by(kind)).abs())))
+        };
+        let terminals = self.terminals().map(own).collect();
+        self.devices.get_or_insert_default().terminals = terminals;
+        Ok(())
+    }
+
+    async fn at_terminal(
+        &self,
+        database: &DatabaseConnection,
+        kind: TenderKind,
+        reading: Money,
+    ) -> Result<Finding, ReportError> {
+        let gap = (reading - self.paid_by(kind)).abs();
+        // A payment without the terminal's proof, or any receipt with just the sum that is missing.
+        let is_suspect = |(is_closed, receipt): &&(bool, Receipt)| {
+            let mut paid = receipt.tenders.iter().filter(|it| it.tender == kind);
+            paid.any(|it| it.proof.is_none() || it.amount == gap)
+                || (!is_closed && receipt.kind == ReceiptKind::Sale && receipt.total == gap)
+        };
+        let receipts = self.receipts(database).await?;
+        Ok(("terminal_differs", receipts.iter().filter(is_suspect).map(|it| it.1.sequence.to_string()).collect()))
+    }
+}
+
+fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+    Box::pin(async move {
+        let closed = shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await?;
+        let sums = "COUNT(*), CAST(SUM(CASE WHEN kind = 'sale' THEN total ELSE -total END) AS BIGINT)";
+        let mut select = Query::select();
+        select.columns(["store", "till", "shift"]).expr(Expr::cust(sums)).from("receipt");
+        select.cond_where(within(arguments).add(Expr::cust("kind IN ('sale', 'return')")));
+        let mut stored = HashMap::new();
+        // By day too, so that SQLite stays on the index of days.
+        for row in database.query_all(select.add_group_by([Expr::cust("business_day, store, till, shift")])).await? {
+            let (store, till, shift, count, net): (String, i64, i64, i64, i64) = row.try_get_many_by_index()?;
+            let sums: &mut (i64, i64) = stored.entry((store, till, shift)).or_default();
+            *sums = (sums.0 + count, sums.1 + net);
+        }
+        let mut all = Vec::new();
+        for shift in closed {
+            let (totals, devices) =
+                (read_of(&shift, shift.totals.as_deref().unwrap_or_default())?, devices_of(&shift)?);
+            let stored = stored.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default();
+            let mut counted = Counted { shift, totals, stored, devices };
+            counted.leave_out_earlier_payments(database).await?;
+            let mut findings = counted.findings(database).await?;
+            if findings.is_empty() && arguments.chosen(ONLY.name).is_none() {
+                findings.push(("ok", Vec::new()));
+            }
+            all.push((counted, findings));
+        }
+        let rows = all.iter().flat_map(|(counted, findings)| findings.iter().map(move |finding| (counted, finding)));
+        let sum = |amounts: Vec<Money>| (!amounts.is_empty()).then(|| amounts.into_iter().sum::<Money>().minor());
+        let made = of_shifts(rows.collect(), |it| &it.0.shift)
+            .money("journal", |it| it.0.journal().minor())
+            .money("office", |it| it.0.stored.1)
+            .money("fiscal", |it| it.0.devices.as_ref().map(|devices| devices.fiscal.minor()))
+            .money("cashless", |it| sum(it.0.terminals().map(|(kind, _)| it.0.paid_by(kind)).collect()))
+            .money("terminal", |it| sum(it.0.terminals().filter_map(|(_, reading)| reading).collect()))
+            .word("result", |it| it.1.0)
+            .text("document", |(_, (_, named))| named[..named.len().min(NAMED_MAX)].join(", "));
+        Ok(made.table())
+    })
+}

@@ -1,0 +1,153 @@
+//! Reads the tables of sums by one key. For the whole chain, days that are over come from the chain's own sums.
+
+use std::collections::BTreeMap;
+
+use chrono::NaiveDate;
+use link::datasets::read::by_keys;
+use messages::v1::catalogue::ITEMS;
+use sea_orm::sea_query::{Expr, Query};
+use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, DbErr, ExprTrait};
+use serde::Deserialize;
+
+use super::rows::{not_too_many, within};
+use super::{Arguments, ReportError};
+
+/// A report with more rows than this is of no use to a person, and would fill the memory of a node.
+const ROWS_MAX: usize = 200_000;
+
+#[derive(Clone, Copy)]
+pub(crate) struct Shape {
+    pub(crate) by: &'static str,
+    pub(crate) table: &'static str,
+    /// The columns of the key.
+    pub(crate) group: &'static str,
+    /// Whether [`crate::summing`] keeps it for the whole chain.
+    pub(crate) is_chained: bool,
+}
+
+pub(crate) const SHAPES: [Shape; 8] = [
+    Shape { by: "day", table: "sales_store", group: "business_day", is_chained: false },
+    Shape { by: "store", table: "sales_store", group: "store", is_chained: false },
+    Shape { by: "till", table: "sales_hour", group: "store, till", is_chained: true },
+    Shape { by: "product", table: "sales_item", group: "code", is_chained: true },
+    Shape { by: "hour", table: "sales_hour", group: "hour", is_chained: true },
+    Shape { by: "tender", table: "sales_tender", group: "tender", is_chained: true },
+    Shape { by: "vat", table: "sales_vat", group: "rate", is_chained: true },
+    Shape { by: "cashier", table: "sales_cashier", group: "operator", is_chained: false },
+];
+
+fn sums(columns: [&str; 4]) -> String {
+    columns.map(|column| format!("CAST(SUM({column}) AS BIGINT)")).join(", ")
+}
+
+impl Shape {
+    /// The key as text, a name, and the four sums of [`Sold`].
+    pub(crate) fn columns(&self, is_named: bool) -> String {
+        let key =
+            Vec::from_iter(self.group.split(", ").map(|column| format!("CAST({column} AS TEXT)"))).join(" || '/' || ");
+        let is_items = self.table == "sales_item";
+        let (counted, vat) =
+            (if is_items { "lines" } else { "receipts" }, if self.by == "tender" { "0" } else { "vat" });
+        format!(
+            "{key}, {}, {}",
+            if is_items && is_named { "MAX(name)" } else { "''" },
+            sums([counted, "sales", "returns", vat])
+        )
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Sold {
+    /// Of an item, as on a receipt.
+    pub(crate) name: String,
+    /// Receipts, or lines of items.
+    pub(crate) counted: i64,
+    pub(crate) sales: i64,
+    pub(crate) returns: i64,
+    pub(crate) vat: i64,
+}
+
+impl Sold {
+    fn add(&mut self, other: Sold) {
+        self.name = Ord::max(other.name, std::mem::take(&mut self.name));
+        self.counted += other.counted;
+        self.sales += other.sales;
+        self.returns += other.returns;
+        self.vat += other.vat;
+    }
+}
+
+/// Hours are two digits, and rates are the numbers that they are stored as. Without `is_named`, names are empty.
+pub(crate) async fn summed(
+    database: &DatabaseConnection,
+    arguments: &Arguments,
+    by: &str,
+    is_named: bool,
+) -> Result<BTreeMap<String, Sold>, ReportError> {
+    let of = if by == "group" { "product" } else { by };
+    let mut shape = *SHAPES.iter().find(|shape| shape.by == of).unwrap_or(&SHAPES[0]);
+    // The report command reads a database of an earlier version as it is.
+    if migrations::rows::<i64>(database, "SELECT receipts FROM sales_chain_day WHERE 1 = 0", []).await.is_err() {
+        shape = Shape {
+            table: if shape.table == "sales_store" { "sales_hour" } else { shape.table },
+            is_chained: false,
+            ..shape
+        };
+    }
+    let mut parts = vec![(shape.table, shape.columns(is_named), shape.group, within(arguments))];
+    if shape.is_chained && arguments.store.is_none() && arguments.allowed.is_all() {
+        let (chained, others) = days(database, arguments).await?;
+        let on = |days| Condition::all().add(Expr::col("business_day").is_in(days));
+        if !chained.is_empty() {
+            let columns = format!(
+                "key, {}, {}",
+                if is_named { "MAX(name)" } else { "''" },
+                sums(["counted", "sales", "returns", "vat"])
+            );
+            parts[0].3 = on(others);
+            parts.push(("sales_chain", columns, "key", on(chained).add(Expr::col("summed_by").eq(of))));
+        }
+    }
+    let mut all = BTreeMap::<String, Sold>::new();
+    for (table, columns, group, condition) in parts {
+        let mut select = Query::select();
+        select.expr(Expr::cust(columns)).from(table).cond_where(condition).add_group_by([Expr::cust(group)]);
+        for row in not_too_many(database.query_all(select.limit(ROWS_MAX as u64 + 1)).await?, ROWS_MAX)? {
+            let (key, name, counted, sales, returns, vat): (String, _, _, _, _, _) = row.try_get_many_by_index()?;
+            let key = if by == "hour" { format!("{key:0>2}") } else { key };
+            all.entry(key).or_default().add(Sold { name, counted, sales, returns, vat });
+        }
+    }
+    Ok(if by == "group" { grouped(database, all).await? } else { all })
+}
+
+/// The days of trade whose sums for the chain are current, and the others.
+async fn days(database: &DatabaseConnection, arguments: &Arguments) -> Result<(Vec<NaiveDate>, Vec<NaiveDate>), DbErr> {
+    let stamp = "COALESCE(SUM(receipts) = (SELECT receipts FROM sales_chain_day c WHERE c.business_day = sales_store.business_day), FALSE)";
+    let mut select = Query::select();
+    select.column("business_day").expr(Expr::cust(stamp)).from("sales_store").cond_where(within(arguments));
+    let (mut chained, mut others) = (Vec::new(), Vec::new());
+    for row in database.query_all(select.group_by_col("business_day")).await? {
+        let (day, is_current): (NaiveDate, bool) = row.try_get_many_by_index()?;
+        if is_current { &mut chained } else { &mut others }.push(day);
+    }
+    Ok((chained, others))
+}
+
+/// By the group that each item has in the catalogue now; the key is empty for an item without one.
+async fn grouped(
+    database: &DatabaseConnection,
+    items: BTreeMap<String, Sold>,
+) -> Result<BTreeMap<String, Sold>, DbErr> {
+    #[derive(Deserialize)]
+    struct Grouped {
+        group: Option<String>,
+    }
+    let mut known: BTreeMap<String, Grouped> =
+        by_keys(database, ITEMS, Vec::from_iter(items.keys().map(String::as_str))).await?;
+    let mut groups = BTreeMap::<String, Sold>::new();
+    for (code, sold) in items {
+        groups.entry(known.remove(&code).and_then(|item| item.group).unwrap_or_default()).or_default().add(sold);
+    }
+    Ok(groups)
+}

@@ -1,0 +1,95 @@
+//! Takes back an entry of the log of changes. It is an ordinary change, with the same checks and rights.
+
+use actix_web::web::Form;
+use domain::ids::{ItemCode, OperatorNumber, StoreId};
+use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
+use messages::v1::settings::TILL_SETTINGS;
+use migrations::changes::{self, undone};
+use serde_json::{Map, Value, json};
+use web::address::with_query;
+use web::forms::{Filled, text};
+use web::page::Page;
+use web::refusal::Refusal;
+use web::rights::ChangeCatalogue;
+use web::sheet::seen_at;
+
+use super::till_settings::{Whose, in_force};
+use super::{Answer, Catalogue, failed, staff};
+use crate::publisher::edits::{RowEdit, RowVersion};
+use crate::publisher::log::item_record;
+use crate::requests::{NewOperator, PutTillSettings, SettingsKey};
+use crate::{browse, sections};
+
+/// Area, subject, action and fields.
+type Entry = (String, String, String, Map<String, Value>);
+
+async fn entry<R>(page: &Page<R, Catalogue>, sent: &Filled, areas: &[&str]) -> Result<Entry, Refusal> {
+    let entry = changes::read(&page.reader, text(sent, "id")).await.map_err(failed)?;
+    entry.filter(|(area, ..)| areas.contains(&area.as_str())).ok_or_else(Refusal::no_such_page)
+}
+
+async fn publish<R>(
+    page: &Page<R, Catalogue>,
+    (area, key, ..): &Entry,
+    version: RowVersion,
+    edit: Option<RowEdit>,
+) -> Answer {
+    let edit = edit.ok_or_else(|| Refusal::conflict(page.say("undo-refused")))?;
+    page.change.edit(&page.words, &page.visitor, Some(version), edit).await?;
+    Ok(seen_at(&with_query("/changes", [("area", area.as_str()), ("subject", key)])))
+}
+
+pub(super) async fn item_or_settings(page: Page<ChangeCatalogue, Catalogue>, Form(sent): Form<Filled>) -> Answer {
+    let entry = entry(&page, &sent, &[ITEMS, TILL_SETTINGS]).await?;
+    let (area, key, action, fields) = &entry;
+    let version =
+        RowVersion::read(&page.reader, if area == ITEMS { ITEMS } else { TILL_SETTINGS }, key).await.map_err(failed)?;
+    let edit = if area == ITEMS {
+        let current = browse::item(&page.reader, key).await.map_err(failed)?.map_or(Value::Null, item_record);
+        undone(&current, fields).and_then(|earlier| match action.as_str() {
+            "added" => Some(RowEdit::RemoveItem(ItemCode(key.clone()))),
+            _ => serde_json::from_value(earlier).ok().map(RowEdit::PutItem),
+        })
+    } else {
+        let (section, store) =
+            key.split_once('/').map_or((key.as_str(), None), |(name, store)| (name, StoreId::new(store).ok()));
+        let kind = sections::find(section).map_err(|_| Refusal::no_such_page())?;
+        let (current, whose) = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;
+        let key = SettingsKey { section: section.to_owned(), store };
+        undone(&current, fields).filter(|_| (whose == Whose::Own) != (action == "removed")).map(|earlier| match action
+            .as_str()
+        {
+            "added" => RowEdit::RemoveSettings(key),
+            _ => RowEdit::PutSettings(PutTillSettings { key, json: earlier.to_string() }),
+        })
+    };
+    publish(&page, &entry, version, edit).await
+}
+
+/// The log has no PINs and cards, so a change of those stays, and a removed cashier must be added anew.
+pub(super) async fn cashier(page: staff::Manager, Form(sent): Form<Filled>) -> Answer {
+    let entry = entry(&page, &sent, &[OPERATORS]).await?;
+    let (_, number, action, fields) = &entry;
+    let (stored, version) = staff::find(&page, number).await?;
+    let open: Map<_, _> = fields
+        .clone()
+        .into_iter()
+        .filter(|(name, _)| action != "added" || !["pin", "card"].contains(&name.as_str()))
+        .collect();
+    let edit = match stored.and_then(|stored| undone(&json!(stored), &open)) {
+        Some(_) if action == "added" => Some(RowEdit::RemoveOperator(OperatorNumber(number.clone()))),
+        earlier => {
+            let earlier = earlier.and_then(|it| serde_json::from_value::<Operator>(it).ok());
+            let new = earlier.map(|it| NewOperator {
+                number: it.number,
+                name: it.name,
+                pin: None,
+                role: it.role,
+                card: None,
+                stores: Some(it.stores),
+            });
+            new.map(|new| staff::put(&page, &page.words, new, true)).transpose()?
+        }
+    };
+    publish(&page, &entry, version, edit).await
+}

@@ -1,0 +1,212 @@
+//! Saved reports: what one is, when it is due, and making it into mail or a file.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use chrono::{DateTime, Datelike, Days, FixedOffset, NaiveDate, Weekday};
+use futures_util::future::BoxFuture;
+use lettre::message::Attachment;
+use lettre::message::header::ContentType;
+use migrations::{rows, run};
+use runtime::clock::Clock;
+use sea_orm::{ConnectionTrait, DbErr, Statement};
+use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
+use web::doors::Visitor;
+use web::refusal::Refusal;
+use web::report::{Table, export};
+use web::rights::Right;
+use web::texts::{Language, Words};
+
+use crate::outbox::address;
+use crate::{Outbox, TEXTS};
+
+/// Mail servers commonly refuse more, once it is encoded.
+const ATTACHED_BYTES_MAX: usize = 15_000_000;
+/// Of each report; older ones are deleted.
+const FILES_KEPT: usize = 400;
+/// A report that failed is made again after this.
+const RETRY_MS: i64 = 15 * 60_000;
+
+/// A report's parameters by name, as in its address.
+pub type Query = BTreeMap<String, String>;
+
+/// What the node lends: its users and its reports.
+pub trait Reports: Send + Sync {
+    /// `None` if they may no longer sign in.
+    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Visitor>, String>>;
+
+    /// The title and the table, limited to the visitor's stores.
+    fn run<'a>(
+        &'a self,
+        visitor: &'a Visitor,
+        report: &'a str,
+        query: Query,
+    ) -> BoxFuture<'a, Result<(String, Table), Refusal>>;
+}
+
+/// All end before the day on which the report is made.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum Period {
+    Yesterday,
+    LastSevenDays,
+    /// On the first of a month this is the whole month before.
+    MonthToYesterday,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum Schedule {
+    Never,
+    Daily,
+    Mondays,
+    Monthly,
+}
+
+impl Period {
+    pub fn days(self, today: NaiveDate) -> [NaiveDate; 2] {
+        let last = today - Days::new(1);
+        let before = match self {
+            Period::Yesterday => 0,
+            Period::LastSevenDays => 6,
+            Period::MonthToYesterday => last.day0(),
+        };
+        [last - Days::new(before.into()), last]
+    }
+}
+
+impl Schedule {
+    /// The first such day's `hour` after `now`.
+    pub fn next(self, hour: u32, now: DateTime<FixedOffset>) -> Option<DateTime<FixedOffset>> {
+        let days = now.date_naive().iter_days().take(33).filter(|day| match self {
+            Schedule::Never => false,
+            Schedule::Daily => true,
+            Schedule::Mondays => day.weekday() == Weekday::Mon,
+            Schedule::Monthly => day.day() == 1,
+        });
+        days.filter_map(|day| day.and_hms_opt(hour, 0, 0)?.and_local_timezone(*now.offset()).single())
+            .find(|at| *at > now)
+    }
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Report {
+    pub(crate) name: String,
+    pub(crate) report: String,
+    pub(crate) query: Query,
+    pub(crate) period: Period,
+    pub(crate) schedule: Schedule,
+    /// By the head office's clock.
+    pub(crate) hour: u32,
+    pub(crate) format: String,
+    /// Without any address it goes to a file.
+    pub(crate) to: Vec<String>,
+    pub(crate) language: Language,
+}
+
+impl Report {
+    pub(crate) fn query_on(&self, today: NaiveDate) -> Query {
+        let days = ["from", "to"].into_iter().zip(self.period.days(today));
+        self.query.clone().into_iter().chain(days.map(|(name, day)| (name.to_owned(), day.to_string()))).collect()
+    }
+
+    pub(crate) fn due_ms(&self, now: DateTime<FixedOffset>) -> Option<i64> {
+        self.schedule.next(self.hour, now).map(|at| at.timestamp_millis())
+    }
+
+    /// The folder of its files: the letters and digits of its name, and the end of its id.
+    pub(crate) fn folder(&self, id: &str) -> String {
+        let plain = self.name.chars().take(40).map(|letter| if letter.is_alphanumeric() { letter } else { '-' });
+        format!("{}-{}", String::from_iter(plain), &id[id.len().saturating_sub(6)..])
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct Saved {
+    pub(crate) outbox: Outbox,
+    pub(crate) reports: Arc<dyn Reports>,
+    pub(crate) folder: PathBuf,
+    pub(crate) clock: Clock,
+}
+
+/// Whoever watches the folder never sees half a file.
+fn keep(folder: &Path, name: &str, bytes: &[u8]) -> std::io::Result<()> {
+    std::fs::create_dir_all(folder)?;
+    let unfinished = folder.join(".unfinished");
+    std::fs::write(&unfinished, bytes)?;
+    std::fs::rename(unfinished, folder.join(name))?;
+    let mut files: Vec<PathBuf> = std::fs::read_dir(folder)?.filter_map(|entry| Some(entry.ok()?.path())).collect();
+    files.retain(|file| file.extension() == Path::new(name).extension());
+    files.sort();
+    files.iter().rev().skip(FILES_KEPT).try_for_each(std::fs::remove_file)
+}
+
+impl Saved {
+    /// Writes the file, or returns the statements that queue the mails.
+    pub(crate) async fn make(&self, id: &str, owner: &str, saved: &Report) -> Result<Vec<Statement>, Refusal> {
+        let (words, today) = (Words::new(&TEXTS, saved.language), self.clock.now().date_naive());
+        let owner = self.reports.user(owner).await.map_err(Refusal::failed)?.filter(|it| it.may(Right::ViewSales));
+        let owner = Visitor {
+            language: saved.language,
+            ..owner.ok_or_else(|| Refusal::against_rules(words.say("owner-may-not")))?
+        };
+        let (title, table) = self.reports.run(&owner, &saved.report, saved.query_on(today)).await?;
+        let ([from, to], count, format) = (saved.period.days(today), table.rows.len(), saved.format.clone());
+        let (name, sheet) = (format!("{}-{from}-{to}.{format}", saved.report), saved.report.clone());
+        let written = tokio::task::spawn_blocking(move || export::file(&sheet, &format, &table));
+        let (kind, _, bytes) = written.await.map_err(Refusal::failed)??;
+        if saved.to.is_empty() {
+            let folder = self.folder.join(saved.folder(id));
+            let kept =
+                tokio::task::spawn_blocking(move || keep(&folder, &name, &bytes)).await.map_err(Refusal::failed)?;
+            return kept.map(|()| Vec::new()).map_err(|error| Refusal::busy(error.to_string()));
+        }
+        if bytes.len() > ATTACHED_BYTES_MAX {
+            return Err(Refusal::too_large(words.say("too-large-for-mail")));
+        }
+        let days = if from == to { words.day(to) } else { format!("{} – {}", words.day(from), words.day(to)) };
+        let facts = [
+            ("report", title.into()),
+            ("days", days.as_str().into()),
+            ("rows", count.into()),
+            ("owner", owner.name.into()),
+        ];
+        let (subject, text) = (format!("{}, {days}", saved.name), words.with("report-mail", facts));
+        let file = Attachment::new(name).body(bytes, ContentType::parse(kind).map_err(Refusal::failed)?);
+        let mail = |to: &String| {
+            let mail = self.outbox.mail(&address(&words, to)?, &subject, text.clone(), Some(file.clone()));
+            mail.ok_or_else(|| Refusal::against_rules(words.say("no-mail")))
+        };
+        saved.to.iter().map(mail).collect()
+    }
+
+    /// Of several processes, only the one that moves a report's time sends its mails.
+    pub(crate) async fn make_due(&self) -> Result<(), DbErr> {
+        let (database, now) = (&self.outbox.database, self.clock.now());
+        let due = "SELECT id, owner, body, due_ms FROM saved_report WHERE due_ms <= $1 ORDER BY due_ms LIMIT 100";
+        for (id, owner, body, due_ms) in
+            rows::<(String, String, String, i64)>(&database.reader, due, [now.timestamp_millis().into()]).await?
+        {
+            let saved: Report = serde_json::from_str(&body).map_err(|error| DbErr::Json(error.to_string()))?;
+            let made = self.make(&id, &owner, &saved).await;
+            let is_passing = made.as_ref().is_err_and(|refusal| refusal.status().is_server_error());
+            let next_ms = if is_passing { Some(now.timestamp_millis() + RETRY_MS) } else { saved.due_ms(now) };
+            let error = made.as_ref().err().map(|it| it.said(&Words::new(&TEXTS, saved.language))).unwrap_or_default();
+            let (transaction, moved) = (
+                database.begin().await?,
+                "UPDATE saved_report SET due_ms = $1, error = $2 WHERE id = $3 AND due_ms = $4",
+            );
+            if run(&transaction, moved, [next_ms.into(), error.into(), id.into(), due_ms.into()]).await? > 0 {
+                for mail in made.unwrap_or_default() {
+                    transaction.execute_raw(mail).await?;
+                }
+            }
+            transaction.commit().await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,102 @@
+//! The table `[dispatch]` of the head office's settings. It has secrets, so nothing here can be printed.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use anyhow::{Context, ensure};
+use data_encoding::BASE64;
+use lettre::message::Mailbox;
+use program::http::Uri;
+use program::settings::from_text;
+use serde::Deserialize;
+use web::rights::Stores;
+use web::texts::Language;
+
+pub const EVENTS: [&str; 4] = ["alarm.raised", "alarm.cleared", "receipt.closed", "shift.closed"];
+/// The least that the Standard Webhooks specification allows.
+const SECRET_BYTES_MIN: usize = 24;
+
+#[derive(Clone, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Settings {
+    pub mail: Option<Mail>,
+    pub alarms: Vec<Recipient>,
+    pub webhooks: Vec<Webhook>,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Mail {
+    /// `smtps://user:password@host`, or `smtp://…?tls=required` for STARTTLS.
+    pub url: String,
+    #[serde(deserialize_with = "from_text")]
+    pub from: Mailbox,
+}
+
+/// Somebody who gets alarms by mail.
+#[derive(Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Recipient {
+    #[serde(deserialize_with = "from_text")]
+    pub to: Mailbox,
+    #[serde(default)]
+    pub stores: Stores,
+    #[serde(default)]
+    pub language: Language,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Webhook {
+    pub name: String,
+    #[serde(deserialize_with = "from_text")]
+    pub url: Uri,
+    /// "whsec_" and 24 or more random bytes in Base64.
+    pub secret: String,
+    pub events: Vec<String>,
+    #[serde(default)]
+    pub stores: Stores,
+    pub ca_file: Option<PathBuf>,
+}
+
+impl Webhook {
+    pub(crate) fn channel(&self) -> String {
+        format!("webhook-{}", self.name)
+    }
+
+    pub(crate) fn wants(&self, event: &str) -> bool {
+        self.events.iter().any(|wanted| wanted == event)
+    }
+
+    pub(crate) fn key(&self) -> anyhow::Result<Vec<u8>> {
+        let key = self.secret.strip_prefix("whsec_").and_then(|text| BASE64.decode(text.as_bytes()).ok());
+        let key = key.filter(|key| key.len() >= SECRET_BYTES_MIN);
+        key.context("the secret must be \"whsec_\" and 24 or more bytes in Base64, as `openssl rand -base64 32` prints")
+    }
+
+    fn check(&self) -> anyhow::Result<()> {
+        let is_plain = self.name.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"-_".contains(&letter));
+        ensure!(is_plain && !self.name.is_empty(), "a name has only Latin letters, digits, \"-\" and \"_\"");
+        ensure!(matches!(self.url.scheme_str(), Some("http" | "https")), "the URL must begin with https:// or http://");
+        ensure!(self.url.authority().is_some_and(|it| !it.as_str().contains('@')), "the URL cannot have a user name");
+        let are_known = self.events.iter().all(|event| EVENTS.contains(&event.as_str()));
+        ensure!(are_known && !self.events.is_empty(), "choose its events from {}", EVENTS.join(", "));
+        self.key().map(drop)
+    }
+}
+
+impl Settings {
+    pub(crate) fn check(&self) -> anyhow::Result<()> {
+        ensure!(self.mail.is_some() || self.alarms.is_empty(), "alarms by mail need [dispatch.mail]");
+        if let Some(Mail { url, .. }) = &self.mail {
+            let is_encrypted = url.starts_with("smtps:") || url.ends_with("?tls=required");
+            ensure!(is_encrypted || !url.contains('@'), "a mail password needs smtps:// or ?tls=required");
+        }
+        let mut names = BTreeSet::new();
+        for hook in &self.webhooks {
+            hook.check().with_context(|| format!("webhook \"{}\"", hook.name))?;
+            ensure!(names.insert(&hook.name), "two webhooks are called \"{}\"", hook.name);
+        }
+        Ok(())
+    }
+}

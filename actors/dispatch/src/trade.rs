@@ -1,0 +1,50 @@
+//! Queues webhook calls for closed receipts and shifts, in the transaction that applies them.
+
+use std::sync::Arc;
+
+use futures_util::future::BoxFuture;
+use link::apply::{Apply, Outcome, Peer};
+use link::document::Received;
+use messages::v1::document::Document;
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
+use serde_json::json;
+
+use crate::Outbox;
+
+const RECEIPT: &str = "receipt.closed";
+const SHIFT: &str = "shift.closed";
+
+struct Watching {
+    outbox: Outbox,
+    next: Arc<dyn Apply>,
+}
+
+/// `next` itself if no webhook wants these events.
+pub(crate) fn watching(outbox: &Outbox, next: Arc<dyn Apply>) -> Arc<dyn Apply> {
+    let is_wanted = outbox.settings.webhooks.iter().any(|hook| hook.wants(RECEIPT) || hook.wants(SHIFT));
+    if is_wanted { Arc::new(Watching { outbox: outbox.clone(), next }) } else { next }
+}
+
+impl Apply for Watching {
+    fn apply<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        from: &'a Peer,
+        batch: &'a [Received],
+    ) -> BoxFuture<'a, Result<Vec<Outcome>, DbErr>> {
+        Box::pin(async move {
+            let outcomes = self.next.apply(transaction, from, batch).await?;
+            for (received, outcome) in batch.iter().zip(&outcomes) {
+                let (event, data) = match (outcome, Document::from_body(received.type_id, &received.body)) {
+                    (Outcome::Applied, Ok(Document::ReceiptClosed(receipt))) => (RECEIPT, json!(receipt)),
+                    (Outcome::Applied, Ok(Document::ShiftClosed(shift))) => (SHIFT, json!(shift)),
+                    _ => continue,
+                };
+                for call in self.outbox.calls(event, received.origin.store.as_str(), &data) {
+                    transaction.execute_raw(call).await?;
+                }
+            }
+            Ok(outcomes)
+        })
+    }
+}

@@ -1,0 +1,133 @@
+//! What every node says about itself, and the orders that every node can carry out.
+
+use std::sync::{Arc, OnceLock};
+
+use link::requests::SOFTWARE;
+use runtime::node::{ChildView, Node};
+use runtime::stats::Status;
+use uuid::Uuid;
+
+use crate::Local;
+use crate::wire::Content::{Number, Text, Time, Word};
+use crate::wire::{Act, Event, Grid, Order, Outcome, Refused, Report};
+
+/// Of an actor's state; the node's own `/ops` has all of it.
+const STATE_CHARS_MAX: usize = 300;
+
+#[derive(Clone)]
+pub(crate) struct Agent {
+    pub(crate) name: String,
+    pub(crate) node: Arc<OnceLock<Node>>,
+    pub(crate) local: Option<Arc<dyn Local>>,
+}
+
+impl Agent {
+    /// `None` while the node is starting.
+    pub(crate) async fn report(&self) -> Option<Report> {
+        let node = self.node.get()?;
+        let statuses = node.counted().iter().map(|child| (child, child.stats.status()));
+        let down = statuses.filter(|(_, status)| !matches!(status, Status::Running | Status::Busy));
+        let mut report = Report {
+            node: self.name.clone(),
+            software: SOFTWARE.to_owned(),
+            restarts: node.counted().iter().map(|child| child.stats.restarts()).sum(),
+            dead_letters: node.dead_letters().newest().len(),
+            down: down.map(|(child, status)| (child.path.clone(), status.as_str().to_owned())).collect(),
+            ..Report::default()
+        };
+        if let Some(local) = &self.local {
+            local.report(&mut report).await;
+        }
+        Some(report)
+    }
+
+    /// The events after number `after`, and the number of the last. An event has the same id however often it is read.
+    pub(crate) fn events(&self, after: u64) -> (Vec<Event>, u64) {
+        let events = self.node.get().map(|node| node.events().after(after)).unwrap_or_default();
+        let last = events.last().map_or(after, |last| last.number);
+        let event = |runtime::events::Event { number, at_ms, kind, subject, who, why }| {
+            let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{} {number} {at_ms}", self.name).as_bytes());
+            Event { id, at_ms, node: self.name.clone(), kind: String::from(kind), subject, who, why }
+        };
+        (events.into_iter().map(event).collect(), last)
+    }
+
+    /// `own` carries out what only a server can.
+    pub(crate) async fn carry_out(&self, order: &Order, own: Option<Outcome>) -> Outcome {
+        let node = self.node.get().ok_or_else(|| Refused::failed("the node is starting"))?;
+        let outcome = match (&order.act, own) {
+            (Act::Look, own) => Ok([look(node).await?, own.transpose()?.unwrap_or_default()].concat()),
+            (_, Some(outcome)) => outcome,
+            (Act::Actor { path, order: name }, _) => {
+                // Nothing could reach the node afterwards to start it again.
+                let is_way_here =
+                    path.starts_with("fleet/") || ["uplink", "downlinks", "http_server"].contains(&kind(node, path));
+                if is_way_here && ["stop", "pause"].contains(&name.as_str()) {
+                    return Err(Refused::new("cuts_off", "this would cut the node off"));
+                }
+                let done = node.order_by(path, name.parse().map_err(Refused::failed)?, &order.who, &order.why).await;
+                done.map(|()| Vec::new()).map_err(Refused::failed)
+            }
+            (Act::PutAwayLetters, _) => {
+                node.dead_letters().put_away();
+                Ok(Vec::new())
+            }
+            (act, _) => {
+                let done = match &self.local {
+                    Some(local) => local.act(act, &by(order)).await,
+                    None => None,
+                };
+                done.unwrap_or_else(|| Err(Refused::new("unknown_act", "this node cannot do that")))
+            }
+        };
+        if let Some((kind, subject)) = order.act.event().filter(|_| outcome.is_ok()) {
+            node.events().note(kind, &subject, &order.who, &order.why);
+        }
+        outcome
+    }
+}
+
+pub(crate) fn by(order: &Order) -> String {
+    if order.why.is_empty() { order.who.clone() } else { format!("{}: {}", order.who, order.why) }
+}
+
+fn kind(node: &Node, path: &str) -> &'static str {
+    node.counted().iter().find(|child| child.path == path).map_or("", |child| child.kind)
+}
+
+async fn look(node: &Node) -> Outcome {
+    let seen = node.look().await.ok_or_else(|| Refused::failed("the node is shutting down"))?;
+    let actor = |it: ChildView| {
+        let state = it
+            .state
+            .map(|state| state.to_string().replace('"', ""))
+            .filter(|it| it != "{last_error:null}" && it != "null");
+        let state = it.last_failure.into_iter().chain(state).collect::<Vec<_>>().join(" ");
+        let numbers = [it.restarts, it.mailbox_depth as u64, it.handled].map(|number| number.to_string());
+        let ([restarts, queued, handled], rate) = (numbers, format!("{:.1}", it.rates.handled_per_s));
+        [
+            it.path,
+            it.status.as_str().to_owned(),
+            restarts,
+            queued,
+            handled,
+            rate,
+            state.chars().take(STATE_CHARS_MAX).collect(),
+        ]
+    };
+    let columns = [
+        ("actor", Text),
+        ("status", Word),
+        ("restarts", Number),
+        ("queued", Number),
+        ("handled", Number),
+        ("rate", Number),
+        ("state", Text),
+    ];
+    let letters = node.dead_letters().newest().into_iter().rev();
+    let letters = letters.map(|it| [it.at_ms.to_string(), it.to, it.message.to_owned(), it.reason.to_owned()]);
+    Ok(vec![
+        Grid::new("actors", columns, seen.children.into_iter().map(actor)),
+        Grid::new("letters", [("at", Time), ("actor", Text), ("message", Text), ("why", Word)], letters),
+    ])
+}

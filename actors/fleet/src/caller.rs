@@ -1,0 +1,139 @@
+//! Calls the node above again and again: with what has changed, and for orders.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use link::requests::{NODE_REPORT, Question, put};
+use messages::codec::{from_body, to_body};
+use runtime::chore::Chore;
+use runtime::reference::ActorRef;
+use runtime::spec::ChildSpec;
+use sea_orm::DbErr;
+use tokio::time::{Instant, sleep};
+use uuid::Uuid;
+
+use crate::agent::Agent;
+use crate::hub::{HEARTBEAT, Heard};
+use crate::wire::{Call, Event, Order, Outcome, Report};
+use crate::{Fleet, events, now_ms, orders};
+
+/// How long a call is held when there are no orders, and so how old a report can be. A store's line may be metered.
+const TILL_HOLD: Duration = Duration::from_secs(1);
+const STORE_HOLD: Duration = Duration::from_secs(5);
+const ANSWER_WITHIN: Duration = Duration::from_secs(15);
+const RETRY: Duration = Duration::from_secs(1);
+/// A server of an earlier version refuses these calls.
+const REFUSED_RETRY: Duration = Duration::from_secs(30);
+/// More than can be given while one lasts.
+const ORDERS_REMEMBERED: usize = 64;
+
+#[derive(Clone)]
+pub(crate) enum Source {
+    Till(Agent),
+    Store(Fleet),
+}
+
+/// What the node above has.
+#[derive(Clone, Default)]
+struct Sent {
+    reports: BTreeMap<String, (Report, i64)>,
+    last_event: u64,
+}
+
+impl Source {
+    /// Returns what the node above will have after the call.
+    async fn news(&self, sent: &Sent, call: &mut Call) -> Result<Sent, DbErr> {
+        let mut sent = sent.clone();
+        let heard: Vec<Heard> = match self {
+            Source::Till(agent) => {
+                (call.events, sent.last_event) = agent.events(sent.last_event);
+                Vec::from_iter(agent.report().await.map(|report| Heard { report: report.into(), at_ms: now_ms() }))
+            }
+            Source::Store(fleet) => {
+                call.events = events::unsent(&fleet.database).await?;
+                fleet.heard().values().cloned().collect()
+            }
+        };
+        for Heard { report, at_ms } in heard {
+            let is_known = |(known, known_ms): &(Report, i64)| {
+                *known == *report && at_ms - known_ms < HEARTBEAT.as_millis() as i64
+            };
+            if !sent.reports.get(&report.node).is_some_and(is_known) {
+                call.reports.push((Report::clone(&report), now_ms() - at_ms));
+                sent.reports.insert(report.node.clone(), (Report::clone(&report), at_ms));
+            }
+        }
+        Ok(sent)
+    }
+
+    async fn delivered(&self, events: &[Event]) -> Result<(), DbErr> {
+        match self {
+            Source::Till(_) => Ok(()),
+            Source::Store(fleet) => events::mark_sent(&fleet.database, events).await,
+        }
+    }
+
+    async fn obey(&self, order: Order) -> (Uuid, Outcome) {
+        let outcome = match self {
+            Source::Till(agent) => agent.carry_out(&order, None).await,
+            Source::Store(fleet) => fleet.give(order.clone()).await,
+        };
+        (order.id, outcome)
+    }
+}
+
+pub(crate) fn spec(source: Source, above: ActorRef<Question>) -> ChildSpec<Chore> {
+    Chore::spec("fleet/report", RETRY, RETRY, async move || keep_calling(&source, &above).await)
+}
+
+/// Ends only when this node's database fails.
+async fn keep_calling(source: &Source, above: &ActorRef<Question>) -> Result<(), DbErr> {
+    let hold = if matches!(source, Source::Till(_)) { TILL_HOLD } else { STORE_HOLD };
+    let (mut sent, mut received, mut outcomes) = (Sent::default(), VecDeque::new(), VecDeque::new());
+    let mut at_work = FuturesUnordered::new();
+    loop {
+        // One outcome a call, since a page of a journal fills most of a frame.
+        let hold_ms = if outcomes.is_empty() { hold.as_millis() as u64 } else { 0 };
+        let (outcome, began) = (outcomes.front().cloned(), Instant::now());
+        let mut call = Call { outcomes: Vec::from_iter(outcome), hold_ms, ..Call::default() };
+        received.retain(|(_, at): &(Uuid, Instant)| at.elapsed() < orders::LASTS * 2);
+        call.received = received.iter().map(|(id, _)| *id).collect();
+        // An order may hold the database's writer, so orders go on while this waits for it.
+        let calling = async {
+            let will_have = source.news(&sent, &mut call).await?;
+            let answer = put(above, NODE_REPORT, to_body(&call), ANSWER_WITHIN).await;
+            match &answer {
+                Ok(_) => source.delivered(&call.events).await?,
+                Err(error) => sleep(if error.is_unreachable() { RETRY } else { REFUSED_RETRY }).await,
+            }
+            Ok::<_, DbErr>(answer.ok().map(|answer| (will_have, answer)))
+        };
+        let answered = tokio::select! {
+            answered = calling => answered?,
+            // The call is made again at once, with the outcome. All of it may be repeated.
+            Some(outcome) = at_work.next() => {
+                outcomes.push_back(outcome);
+                continue;
+            }
+        };
+        let Some((has, answer)) = answered else {
+            // The node above may have restarted, and nobody waits for these outcomes any more.
+            sent.reports.clear();
+            outcomes.retain(|(id, _)| received.iter().any(|(known, _)| known == id));
+            continue;
+        };
+        sent = has;
+        outcomes.drain(..call.outcomes.len());
+        let orders: Vec<Order> = from_body(&answer).unwrap_or_default();
+        let is_idle = orders.is_empty() && hold_ms > 0 && began.elapsed() < hold / 2;
+        for order in orders.into_iter().take(ORDERS_REMEMBERED.saturating_sub(received.len())) {
+            received.push_back((order.id, Instant::now()));
+            at_work.push(source.obey(order));
+        }
+        if is_idle || received.len() == ORDERS_REMEMBERED {
+            sleep(RETRY / 10).await;
+        }
+    }
+}

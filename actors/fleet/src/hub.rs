@@ -1,0 +1,131 @@
+//! A server's side of the calls: keeps what the nodes below report, and hands them their orders.
+
+use std::collections::BTreeMap;
+use std::ops::Deref;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::Duration;
+
+use futures_util::future::BoxFuture;
+use link::apply::{Peer, PeerRole};
+use link::bell::Bell;
+use link::requests::{Answer, NODE_REPORT};
+use messages::codec::{from_body, to_body};
+use migrations::database::Database;
+use program::feature::{Host, Links};
+use runtime::clock::Clock;
+use runtime::disk::Disk;
+use tokio::sync::watch;
+
+use crate::agent::Agent;
+use crate::view::FleetNow;
+use crate::wire::{Call, Order, Report, store_of};
+use crate::{Ports, events, now_ms, orders};
+
+/// A report that has not changed is repeated this often.
+pub(crate) const HEARTBEAT: Duration = Duration::from_secs(120);
+const HOLD_MAX: Duration = Duration::from_secs(10);
+/// Of one call: a store with its tills.
+const REPORTS_MAX: usize = 1_001;
+const REPORT_BYTES_MAX: usize = 16 * 1024;
+/// Ten times the largest chain.
+const NODES_MAX: usize = 100_000;
+
+#[derive(Clone, Debug)]
+pub struct Heard {
+    pub report: Arc<Report>,
+    pub at_ms: i64,
+}
+
+/// The feature at a server. Cheap to clone.
+#[derive(Clone)]
+pub struct Fleet(Arc<Shared>);
+
+pub struct Shared {
+    pub(crate) ports: Ports,
+    pub(crate) agent: Agent,
+    pub(crate) database: Database,
+    /// The shop's, for time zones and for the ages of tills' links.
+    pub(crate) clock: Clock,
+    pub(crate) disk: Disk,
+    pub(crate) links: OnceLock<Links>,
+    heard: Mutex<BTreeMap<String, Heard>>,
+    /// Orders for the nodes below that have no outcome yet.
+    pub(crate) pending: watch::Sender<Vec<Order>>,
+    /// Rung when an order was given here.
+    pub(crate) ordered: Bell,
+    pub(crate) now: watch::Sender<Arc<FleetNow>>,
+}
+
+impl Deref for Fleet {
+    type Target = Shared;
+
+    fn deref(&self) -> &Shared {
+        &self.0
+    }
+}
+
+impl Fleet {
+    pub(crate) fn new(host: &Host, ports: Ports) -> Fleet {
+        let agent = Agent { name: ports.name.clone(), node: host.tree.node(), local: ports.local.clone() };
+        let (database, clock, disk) = (host.database.clone(), host.clock.clone(), Disk::of(&host.folder));
+        let (links, heard, pending, ordered, now) = Default::default();
+        Fleet(Arc::new(Shared { ports, agent, database, clock, disk, links, heard, pending, ordered, now }))
+    }
+
+    pub(crate) fn heard(&self) -> MutexGuard<'_, BTreeMap<String, Heard>> {
+        self.0.heard.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Keeps a report unless a newer one is known.
+    pub fn hear(&self, report: Report, at_ms: i64) {
+        let mut heard = self.heard();
+        if heard.get(&report.node).map_or(heard.len() < NODES_MAX, |known| known.at_ms <= at_ms) {
+            heard.insert(report.node.clone(), Heard { report: report.into(), at_ms });
+        }
+    }
+
+    /// The latest view of all nodes.
+    pub fn now(&self) -> Arc<FleetNow> {
+        self.0.now.borrow().clone()
+    }
+
+    async fn answer(self, from: Peer, call: Call) -> Result<Vec<u8>, String> {
+        let is_below = |node: &str| node == from.name || (from.role == PeerRole::Store && store_of(node) == from.name);
+        let reports = call.reports.into_iter().take(REPORTS_MAX);
+        for (report, age_ms) in reports.filter(|(it, _)| is_below(&it.node) && to_body(it).len() <= REPORT_BYTES_MAX) {
+            self.hear(report, now_ms().saturating_sub(age_ms.max(0)));
+        }
+        let own = call.events.into_iter().filter(|event| is_below(&event.node)).collect();
+        events::keep(&self.database.writer, own, self.ports.above.is_some())
+            .await
+            .map_err(|error| error.to_string())?;
+        for (id, outcome) in &call.outcomes {
+            if self.pending.borrow().iter().any(|order| order.id == *id && is_below(&order.node)) {
+                orders::finish(&self.database, *id, outcome).await.map_err(|error| error.to_string())?;
+            }
+        }
+        let is_new = |order: &Order| is_below(&order.node) && !call.received.contains(&order.id);
+        let mut pending = self.pending.subscribe();
+        let hold = Duration::from_millis(call.hold_ms).min(HOLD_MAX);
+        tokio::time::timeout(hold, async { pending.wait_for(|all| all.iter().any(is_new)).await.is_ok() }).await.ok();
+        Ok(to_body(&pending.borrow().iter().filter(|order| is_new(order)).collect::<Vec<_>>()))
+    }
+}
+
+pub(crate) struct Calls {
+    pub(crate) fleet: Fleet,
+    pub(crate) next: Arc<dyn Answer>,
+}
+
+impl Answer for Calls {
+    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        if type_id != NODE_REPORT {
+            return self.next.answer(from, type_id, body);
+        }
+        Box::pin(async move {
+            let call = from_body(&body).map_err(|error| error.to_string())?;
+            // A task of its own: the link's session does not poll this while it waits for the database itself.
+            tokio::spawn(self.fleet.clone().answer(from.clone(), call)).await.map_err(|error| error.to_string())?
+        })
+    }
+}

@@ -1,0 +1,147 @@
+//! Pages that ask a node: a till's journal, a receipt's way to the head office, a restaurant's or a venue's sales.
+
+use actix_web::web::Query;
+use chrono::NaiveDate;
+use web::forms::{Field, Filled, Form, Kind, text};
+use web::page::Page;
+use web::refusal::Refusal;
+use web::report::{Rows, export};
+use web::rights::{Right, ViewSales, ViewStores};
+use web::sheet::{Section, Sheet, Told};
+use web::table::{Cell, TableOf};
+
+use super::acts::refusal;
+use super::{Answer, JOURNAL, NODE, SALES, TRACE, address, draw, find, moment, node_link, offset, table, wide};
+use crate::Fleet;
+use crate::wire::{Act, Outcome, store_of};
+
+const ENTRIES_SHOWN: u64 = 200;
+/// One answer holds this many entries of the longest kind.
+const ENTRIES_AT_ONCE: u64 = 1_000;
+/// A file holds about a week of a busy till; the page's link "Older" leads to the files before it.
+const ENTRIES_EXPORTED: u64 = 50_000;
+
+fn sheet<R>(page: &Page<R, Fleet>, mut sections: Vec<Section>, outcome: Outcome) -> Sheet {
+    let (words, offset) = (&page.words, offset(page));
+    sections.extend(outcome.iter().flatten().map(|grid| Section::of(table(words, grid, offset))));
+    let told = Told { refusal: outcome.err().map(|refused| refusal(words, &refused)), ..Told::default() };
+    Sheet { told, sections, ..Sheet::default() }
+}
+
+/// Newest first. The first column is the entry's number.
+async fn entries(page: &Page<ViewSales, Fleet>, till: &str, mut before: u64, wanted: u64) -> Outcome {
+    let mut all: Vec<crate::wire::Grid> = Vec::new();
+    for _ in 0..wanted.div_ceil(ENTRIES_AT_ONCE) {
+        let mut grids = page.order(till, Act::Journal { before, limit: wanted.min(ENTRIES_AT_ONCE) }, "", "").await?;
+        let Some(mut grid) = grids.pop() else { break };
+        let first = grid.rows.first().and_then(|row| row.first()?.parse().ok());
+        grid.rows.reverse();
+        match all.first_mut() {
+            Some(known) => known.rows.append(&mut grid.rows),
+            None => all.push(grid),
+        }
+        let Some(first @ 2..) = first else { break };
+        before = first;
+    }
+    Ok(all)
+}
+
+pub(super) async fn journal(page: Page<ViewSales, Fleet>, query: Query<Filled>) -> Answer {
+    let (words, till) = (&page.words, find(&page, text(&query, "node"))?.name);
+    let (before, format) = (text(&query, "before").parse().unwrap_or(i64::MAX as u64), text(&query, "format"));
+    let outcome = entries(&page, &till, before, if format.is_empty() { ENTRIES_SHOWN } else { ENTRIES_EXPORTED }).await;
+    if !format.is_empty() {
+        let rows = outcome.map_err(|refused| refusal(words, &refused))?.pop().unwrap_or_default().rows;
+        let english = web::texts::Words::of_kit(Default::default());
+        let rows = Rows::new(rows.into_iter().filter(|row| row.len() > 3).rev()).text("entry", |row| row[0].clone());
+        let rows = rows.text("at", |row| moment(&english, row[1].parse().unwrap_or(i64::MAX), offset(&page)));
+        let made = rows.text("kind", |row| row[2].clone()).text("details", |row| row[3].clone()).table();
+        return export::answer_beside("journal", format.to_owned(), made).await;
+    }
+    let oldest = outcome.iter().flatten().filter_map(|grid| grid.rows.last()?.first().cloned()).find(|it| it != "1");
+    let (mut sheet, here) = (sheet(&page, Vec::new(), outcome), address(JOURNAL, &till));
+    if let Some(mut section) = sheet.sections.pop() {
+        section.links.extend(oldest.map(|oldest| (words.say("older"), format!("{here}&before={oldest}"))));
+        section.links.push((words.say("go-back"), address(NODE, &till)));
+        sheet.sections.push(section.files(&format!("{here}&before={before}")));
+    }
+    draw(&page, &format!("{till}: {}", words.say("grid-journal")), "", sheet)
+}
+
+/// "S1/2-117" or "S1/2/117".
+fn receipt_of(number: &str) -> Option<(String, u64)> {
+    let (store, rest) = number.split_once('/')?;
+    let (till, sequence) = rest.split_once(['-', '/'])?;
+    Some((format!("{}/{}", store.trim(), till.trim().parse::<u32>().ok()?), sequence.trim().parse().ok()?))
+}
+
+pub(super) async fn trace(page: Page<ViewStores, Fleet>, query: Query<Filled>) -> Answer {
+    let (words, number) = (&page.words, text(&query, "receipt"));
+    let mut way = Section::new(words.say("trace-way"));
+    let field = Field::new("receipt", words.say("trace-receipt"), Kind::Search).with(number).help("S1/2-117");
+    way.filter = Some(Form::get(TRACE, vec![field], words.say("show")));
+    let Some((till, sequence)) = receipt_of(number) else {
+        let refusal = (!number.is_empty()).then(|| Refusal::bad_request(words.say("trace-not-a-number")));
+        let sheet = Sheet { told: Told { refusal, ..Told::default() }, sections: vec![way], ..Sheet::default() };
+        return draw(&page, &words.say("tab-trace"), TRACE, sheet);
+    };
+    find(&page, &till)?;
+    let mut servers = vec![store_of(&till), &page.ports.name];
+    servers.dedup();
+    let at_servers =
+        servers.iter().map(|server| page.order(server, Act::Trace { till: till.clone(), sequence }, "", ""));
+    let at_till = page.order(&till, Act::Steps { sequence }, "", "");
+    let (steps, at_servers) = tokio::join!(at_till, futures_util::future::join_all(at_servers));
+
+    let first = |outcome: &Outcome| {
+        outcome
+            .as_ref()
+            .map(|grids| grids.first().map(|grid| grid.rows.clone()).unwrap_or_default())
+            .map_err(|it| it.said(words))
+    };
+    let last_step = |rows: Vec<Vec<String>>| match rows.last().map(Vec::as_slice) {
+        Some([_, at_ms, kind, ..]) => (kind.clone(), moment(words, at_ms.parse().unwrap_or(i64::MAX), offset(&page))),
+        _ => ("not_here".to_owned(), String::new()),
+    };
+    let stored = |rows: Vec<Vec<String>>| match rows.first().map(Vec::as_slice) {
+        Some([status, why, ..]) => (status.clone(), why.clone()),
+        _ => Default::default(),
+    };
+    let hops = servers.iter().zip(&at_servers).map(|(server, outcome)| (*server, first(outcome).map(stored)));
+    let hops = [(till.as_str(), first(&steps).map(last_step))].into_iter().chain(hops);
+    let hops = hops.map(|(node, found)| (node, found.unwrap_or_else(|why| ("unknown".to_owned(), why))));
+    let tone = |status: &str| match status {
+        "stored" | "receipt_closed" | "receipt_cancelled" | "receipt_parked" => "good",
+        "held_up" | "not_here" => "bad",
+        _ => "quiet",
+    };
+    let is_visible = |node: &str| super::is_visible(&page.visitor.stores, node);
+    let hops = TableOf::new(words.say("trace-way"), hops)
+        .text(words.say("column-node"), |(node, _)| {
+            if is_visible(node) { node_link(words, node) } else { Cell::text(super::called(words, node)) }
+        })
+        .text(words.say("column-status"), |(_, (status, _))| Cell::text(words.word(status)).tone(tone(status)))
+        .text(words.say("column-details"), |(_, (_, note))| wide(note));
+    way.table = Some(hops.or(String::new()));
+    way.links.extend(page.link("trace-open", web::address::with_query("/receipts", [("number", number)])));
+    // The steps name goods and sums.
+    let steps = steps.ok().filter(|_| page.may(Right::ViewSales)).unwrap_or_default();
+    draw(&page, &words.say("tab-trace"), TRACE, sheet(&page, vec![way], Ok(steps)))
+}
+
+pub(super) async fn sales(page: Page<ViewSales, Fleet>, query: Query<Filled>) -> Answer {
+    let (words, store) = (&page.words, find(&page, text(&query, "node"))?);
+    let today = store.report.iter().flat_map(|it| it.figures.first()).map(|it| it.day).next();
+    let day = |name| text(&query, name).parse::<NaiveDate>().ok().or(today).unwrap_or_default();
+    let (days, mut period) = ([day("from"), day("to")], Section::new(words.say("period")));
+    let fields = [("from", "period-from"), ("to", "period-to")].into_iter().zip(days);
+    let fields = fields.map(|((name, label), day)| Field::new(name, words.say(label), Kind::Day).with(day.to_string()));
+    period.filter = Some(Form::get(SALES, fields.collect(), words.say("show")).hidden("node", &store.name));
+    let outcome = page.order(&store.name, Act::Sales { language: page.visitor.language, days }, "", "").await;
+    draw(
+        &page,
+        &format!("{}: {}", store.name, words.say("link-product-sales")),
+        "",
+        sheet(&page, vec![period], outcome),
+    )
+}

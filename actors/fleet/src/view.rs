@@ -1,0 +1,243 @@
+//! The state of all nodes, and what is wrong with each, from their links and reports. Pure.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use link::downlinks::PeerStatus;
+use messages::v1::view::TillMode;
+use serde::Serialize;
+
+use crate::alarms::Alarm;
+use crate::hub::HEARTBEAT;
+pub use crate::hub::Heard;
+use crate::wire::{OFFICE, Report, Versions, store_of};
+
+/// A node that has been silent for this long was taken out of service.
+const RETIRED_AFTER_MS: i64 = 30 * 86_400_000;
+/// A view that is older says nothing about the present.
+const FRESH_MS: i64 = 30_000;
+/// Fewer are just on their way.
+const UNSENT_MIN: u64 = 20;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Contact {
+    Online,
+    Offline,
+    /// A till whose store is offline.
+    #[default]
+    Unknown,
+}
+
+/// In the order of urgency.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    strum::EnumString,
+    strum::IntoStaticStr,
+    strum::VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum Kind {
+    TillStuck,
+    DocumentsParked,
+    OldPrices,
+    ServerSilent,
+    TillSilent,
+    LinkIncident,
+    ActorDown,
+    DeviceFault,
+    DiskFull,
+    DocumentsUnsent,
+    ShiftExpired,
+}
+
+impl Kind {
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// How long it may last before it is an alarm, unless the chain has set its own limit.
+    pub fn default_minutes(self) -> i64 {
+        match self {
+            Kind::DocumentsParked | Kind::LinkIncident | Kind::DiskFull => 0,
+            Kind::TillStuck | Kind::ActorDown => 2,
+            Kind::OldPrices | Kind::DeviceFault => 5,
+            Kind::ServerSilent => 10,
+            Kind::TillSilent | Kind::DocumentsUnsent => 15,
+            Kind::ShiftExpired => 60,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Trouble {
+    pub kind: Kind,
+    /// In English, or just a number.
+    pub detail: String,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct NodeNow {
+    pub name: String,
+    pub contact: Contact,
+    /// When it was last connected, or last heard of; `None` while it is online.
+    pub silent_since_ms: Option<i64>,
+    /// The last one, however old. Nodes of earlier versions send none.
+    pub report: Option<Arc<Report>>,
+    pub troubles: Vec<Trouble>,
+}
+
+impl NodeNow {
+    pub fn is_till(&self) -> bool {
+        !self.name.starts_with(OFFICE) && self.name.contains('/')
+    }
+
+    pub fn is_store(&self) -> bool {
+        store_of(&self.name) == self.name
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct FleetNow {
+    pub at_ms: i64,
+    /// By name.
+    pub nodes: Vec<NodeNow>,
+    /// The most urgent first.
+    pub alarms: Vec<Alarm>,
+}
+
+impl FleetNow {
+    pub fn node(&self, name: &str) -> Option<&NodeNow> {
+        self.nodes.binary_search_by(|node| node.name.as_str().cmp(name)).ok().map(|at| &self.nodes[at])
+    }
+
+    pub(crate) fn is_stale(&self, now_ms: i64) -> bool {
+        now_ms - self.at_ms > FRESH_MS
+    }
+}
+
+/// A node that has delivered documents here at some time.
+#[derive(Clone, Debug)]
+pub struct Known {
+    pub name: String,
+    pub last_ms: i64,
+    pub has_open_shift: bool,
+}
+
+pub struct Facts<'a> {
+    pub me: &'a str,
+    pub now_ms: i64,
+    /// The time by which a store's report on its tills' links is dated.
+    pub shop_now_ms: i64,
+    pub links: &'a [PeerStatus],
+    pub known: &'a [Known],
+    pub heard: &'a BTreeMap<String, Heard>,
+}
+
+#[derive(Default)]
+struct Draft<'a> {
+    link: Option<&'a PeerStatus>,
+    /// Whether it is connected, and since when.
+    line: Option<(bool, i64)>,
+    known: Option<&'a Known>,
+    heard: Option<&'a Heard>,
+}
+
+pub fn assess(facts: &Facts<'_>) -> Vec<NodeNow> {
+    let (mut drafts, mut reporting) = (BTreeMap::<String, Draft<'_>>::new(), vec![facts.me]);
+    for link in facts.links {
+        let draft = drafts.entry(link.name.clone()).or_default();
+        // A store that moved to another gateway is reported by both.
+        if draft.line < Some((link.connected, link.since_ms)) {
+            (draft.link, draft.line) = (Some(link), Some((link.connected, link.since_ms)));
+        }
+        if let Some(presence) = link.presence.as_ref().filter(|it| link.connected && it.is_valid(facts.shop_now_ms)) {
+            reporting.push(&link.name);
+            for till in &presence.tills {
+                let line = (till.connected, facts.now_ms - (facts.shop_now_ms - till.since_ms));
+                drafts.entry(format!("{}/{}", link.name, till.till)).or_default().line = Some(line);
+            }
+        }
+    }
+    reporting.sort_unstable();
+    facts.known.iter().for_each(|known| drafts.entry(known.name.clone()).or_default().known = Some(known));
+    facts.heard.iter().for_each(|(name, heard)| drafts.entry(name.clone()).or_default().heard = Some(heard));
+    let node = |(name, draft): (&String, &Draft<'_>)| {
+        let store = store_of(name);
+        let is_till = !store.is_empty() && store != name;
+        let contact = match (draft.line, draft.heard) {
+            _ if name == facts.me => Contact::Online,
+            (Some((true, _)), _) => Contact::Online,
+            (_, Some(heard)) if store.is_empty() && facts.now_ms - heard.at_ms < 2 * HEARTBEAT.as_millis() as i64 => {
+                Contact::Online
+            }
+            _ if is_till && reporting.binary_search(&store).is_err() => Contact::Unknown,
+            _ => Contact::Offline,
+        };
+        let last_heard = draft.heard.map(|it| it.at_ms).max(draft.known.map(|it| it.last_ms)).filter(|ms| *ms > 0);
+        let silent_since_ms = draft.line.map(|(_, ms)| ms).or(last_heard).filter(|_| contact != Contact::Online);
+        let report = draft.heard.map(|heard| heard.report.clone());
+        let mut node = NodeNow { name: name.clone(), contact, silent_since_ms, report, troubles: Vec::new() };
+        if contact != Contact::Unknown && silent_since_ms.is_none_or(|ms| facts.now_ms - ms < RETIRED_AFTER_MS) {
+            let above = facts
+                .heard
+                .get(if is_till { store } else { facts.me })
+                .filter(|_| !store.is_empty() && name != facts.me);
+            node.troubles = troubles(&node, draft, above.map(|above| &above.report.served));
+        }
+        node
+    };
+    drafts.iter().map(node).collect()
+}
+
+fn troubles(node: &NodeNow, draft: &Draft<'_>, served: Option<&Versions>) -> Vec<Trouble> {
+    let (mut all, report, is_online) = (Vec::new(), node.report.as_deref(), node.contact == Contact::Online);
+    let mut add = |kind, detail: Option<String>| all.extend(detail.map(|detail| Trouble { kind, detail }));
+    let count = |count: u64, least: u64| (count >= least).then(|| count.to_string());
+    let till = report.and_then(|report| report.till.as_ref());
+
+    // A till that is switched off after its shift is in order, and gets its prices when it is switched on.
+    let is_in_use = !node.is_till() || is_online || draft.known.is_some_and(|it| it.has_open_shift);
+    add(
+        if node.is_till() { Kind::TillSilent } else { Kind::ServerSilent },
+        (!is_online && is_in_use).then(String::new),
+    );
+    let has = |dataset: &String| match draft.link.filter(|link| !link.datasets.is_empty()) {
+        Some(link) => link.datasets.get(dataset.as_str()).copied(),
+        None => report?.received.get(dataset).copied(),
+    };
+    let behind = served.into_iter().flatten().filter_map(|(dataset, head)| {
+        has(dataset).filter(|version| version < head).map(|version| format!("{dataset} {version}/{head}"))
+    });
+    let scales =
+        report.filter(|it| is_online && it.scales_behind > 0).map(|it| format!("scales: {}", it.scales_behind));
+    let behind: Vec<String> = behind.chain(scales).collect();
+    add(Kind::OldPrices, (is_in_use && !behind.is_empty()).then(|| behind.join(", ")));
+    add(Kind::LinkIncident, draft.link.and_then(|link| link.incident.clone()));
+
+    if let Some(report) = report.filter(|_| is_online) {
+        let down = |(path, status): &(String, String)| format!("{path} {status}");
+        let (sales, others): (Vec<_>, Vec<_>) =
+            report.down.iter().partition(|(path, _)| till.is_some() && path == "sales/till");
+        let is_waiting =
+            till.is_some_and(|it| matches!(it.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal));
+        let fault = till.and_then(|it| it.device_fault.clone());
+        add(Kind::TillStuck, sales.first().copied().map(down).or(fault.clone().filter(|_| is_waiting)));
+        add(Kind::DeviceFault, fault.filter(|_| !is_waiting));
+        add(Kind::ActorDown, (!others.is_empty()).then(|| others.into_iter().map(down).collect::<Vec<_>>().join(", ")));
+        add(Kind::DocumentsParked, count(report.parked, 1));
+        add(Kind::DocumentsUnsent, count(report.unsent, UNSENT_MIN));
+        add(Kind::DiskFull, report.disk_percent.map(|percent| format!("{percent} %")));
+        add(Kind::ShiftExpired, till.filter(|it| it.is_shift_expired).map(|_| String::new()));
+    }
+    all.sort_by_key(|trouble| trouble.kind);
+    all
+}

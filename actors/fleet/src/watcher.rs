@@ -1,0 +1,146 @@
+//! Gathers what a server knows about all nodes, stores the reports, and raises and clears alarms.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use link::datasets;
+use link::downlinks::{PeerStatus, refresh_peers};
+use link::inbox::parked;
+use messages::codec::{from_body, to_body};
+use messages::v1::exchange::FIRST_FOREIGN_TILL;
+use migrations::bulk::{self, Shape};
+use migrations::rows;
+use sea_orm::{DbErr, Value};
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+use crate::alarms::{self, Waiting};
+use crate::view::{Facts, FleetNow, Known, assess};
+use crate::wire::PRICE_DATASETS;
+use crate::{Fleet, events, now_ms};
+
+pub(crate) const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// Limits looking to a twentieth of the time in a chain of thousands of stores.
+const PAUSE_TIMES: u32 = 20;
+/// Looks between two writes of the reports. Several processes learn of each other's reports only by them.
+const STORE_EVERY: u64 = 30;
+const SHARE_EVERY: u64 = 2;
+const READ_KNOWN_EVERY: u64 = 5;
+/// Another process may store a report this long after it was made.
+const SHARED_WITHIN_MS: i64 = 30_000;
+
+const NODE_REPORT: Shape = Shape { key: &["node"], replace: &["heard_ms", "body"], ..Shape::new("node_report", &[]) };
+
+pub(crate) struct Watcher {
+    fleet: Fleet,
+    memory: Mutex<Memory>,
+}
+
+#[derive(Default)]
+struct Memory {
+    looks: u64,
+    links: Vec<PeerStatus>,
+    known: Vec<Known>,
+    waiting: Waiting,
+    last_event: u64,
+    /// The time of each node's report in the database.
+    stored: std::collections::BTreeMap<String, i64>,
+    read_ms: i64,
+}
+
+impl Watcher {
+    pub(crate) fn new(fleet: Fleet) -> Watcher {
+        Watcher { fleet, memory: Mutex::default() }
+    }
+
+    pub(crate) async fn look(&self) -> anyhow::Result<()> {
+        let (fleet, memory) = (&self.fleet, &mut *self.memory.lock().await);
+        let (reader, ports) = (&fleet.database.reader, &fleet.ports);
+        let Some(mut own) = fleet.agent.report().await else { return Ok(()) };
+        for dataset in PRICE_DATASETS {
+            own.served.insert(dataset.to_owned(), datasets::version(reader, dataset).await?);
+        }
+        (own.parked, own.disk_percent) = (parked::count(reader).await?, fleet.disk.room().worrying());
+        fleet.hear(own, now_ms());
+        let (own_events, last) = fleet.agent.events(memory.last_event);
+        events::keep(&fleet.database.writer, own_events, ports.above.is_some()).await?;
+        memory.last_event = last;
+        if memory.looks.is_multiple_of(if ports.elsewhere.is_some() { SHARE_EVERY } else { STORE_EVERY }) {
+            self.store_reports(memory).await?;
+        }
+        if memory.looks.is_multiple_of(READ_KNOWN_EVERY) {
+            memory.known = self.known().await?;
+        }
+        memory.looks += 1;
+
+        let links = fleet.links.get().context("the links have not started")?.reference();
+        anyhow::ensure!(refresh_peers(&links, &mut memory.links).await, "the link actor does not answer");
+        let (elsewhere, computing) = (ports.elsewhere.iter().flat_map(|links| links()), Instant::now());
+        let links: Vec<PeerStatus> = memory.links.iter().cloned().chain(elsewhere).collect();
+        let (at_ms, shop_now_ms, heard) = (now_ms(), fleet.clock.now_ms(), fleet.heard().clone());
+        let nodes = assess(&Facts {
+            me: &ports.name,
+            now_ms: at_ms,
+            shop_now_ms,
+            links: &links,
+            known: &memory.known,
+            heard: &heard,
+        });
+        let pause = computing.elapsed() * PAUSE_TIMES;
+
+        let mut alarms = alarms::load(reader, at_ms).await?;
+        let steps = memory.waiting.decide(&nodes, &alarms, &alarms::limits(reader).await?, at_ms);
+        if !steps.is_empty() {
+            alarms::take(&fleet.database, steps, ports.announce.as_ref()).await?;
+            alarms = alarms::load(reader, at_ms).await?;
+        }
+        fleet.now.send_replace(Arc::new(FleetNow { at_ms, nodes, alarms }));
+        tokio::time::sleep(pause.min(LOOK_EVERY * 10)).await;
+        Ok(())
+    }
+
+    /// Reads the reports from before this start or from other processes, then writes those that are newer here.
+    async fn store_reports(&self, memory: &mut Memory) -> Result<(), DbErr> {
+        let (fleet, read_ms) = (&self.fleet, now_ms());
+        if memory.read_ms == 0 || fleet.ports.elsewhere.is_some() {
+            let select = "SELECT node, heard_ms, body FROM node_report WHERE heard_ms > $1";
+            let stored: Vec<(String, i64, Vec<u8>)> =
+                rows(&fleet.database.reader, select, [(memory.read_ms - SHARED_WITHIN_MS).into()]).await?;
+            for (node, at_ms, body) in stored {
+                if memory.stored.insert(node, at_ms) != Some(at_ms) {
+                    from_body(&body).into_iter().for_each(|report| fleet.hear(report, at_ms));
+                }
+            }
+            memory.read_ms = read_ms;
+        }
+        let heard = fleet.heard().clone();
+        let newer: Vec<_> =
+            heard.iter().filter(|(node, it)| memory.stored.get(*node).is_none_or(|ms| *ms < it.at_ms)).collect();
+        let values: Vec<Value> = newer
+            .iter()
+            .flat_map(|(node, it)| [(*node).into(), it.at_ms.into(), to_body(&*it.report).into()])
+            .collect();
+        let transaction = fleet.database.begin().await?;
+        bulk::write(&transaction, &NODE_REPORT, values).await?;
+        transaction.commit().await?;
+        memory.stored.extend(newer.into_iter().map(|(node, it)| (node.clone(), it.at_ms)));
+        Ok(())
+    }
+
+    /// Tills of other systems have no link, so they are left out.
+    async fn known(&self) -> Result<Vec<Known>, DbErr> {
+        let reader = &self.fleet.database.reader;
+        let tills = "SELECT store, till, last_receipt_ms, shift_open FROM till_state WHERE till < $1 AND shift > 0";
+        let tills: Vec<(String, i64, i64, bool)> =
+            rows(reader, tills, [i64::from(FIRST_FOREIGN_TILL.0).into()]).await?;
+        let tills = tills.into_iter().map(|(store, till, last_ms, has_open_shift)| Known {
+            name: format!("{store}/{till}"),
+            last_ms,
+            has_open_shift,
+        });
+        let peers: Vec<(String, i64)> = rows(reader, "SELECT peer, updated_ms FROM inbox_cursor", []).await?;
+        let stores = peers.into_iter().filter(|(name, _)| !name.contains('/') && self.fleet.ports.above.is_none());
+        Ok(stores.map(|(name, last_ms)| Known { name, last_ms, has_open_shift: false }).chain(tills).collect())
+    }
+}

@@ -1,0 +1,240 @@
+//! What nodes tell each other about themselves. Nodes of different versions meet here: fields may only be added, with
+//! defaults.
+
+use std::collections::BTreeMap;
+
+use chrono::NaiveDate;
+use domain::money::Money;
+use messages::v1::catalogue::ITEMS;
+use messages::v1::promotions::{PRICES, PROMOTIONS};
+use messages::v1::view::TillMode;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use web::report::Table;
+use web::texts::{Language, Words};
+
+/// Begins the name of a head office's process. No store's code has a slash.
+pub const OFFICE: &str = "/hq";
+/// The datasets that decide what a customer pays.
+pub const PRICE_DATASETS: [&str; 3] = [ITEMS, PRICES, PROMOTIONS];
+
+/// The code of the store that a node belongs to; empty for the head office.
+pub fn store_of(node: &str) -> &str {
+    node.split('/').next().unwrap_or_default()
+}
+
+pub type Versions = BTreeMap<String, u64>;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Report {
+    pub node: String,
+    pub software: String,
+    pub restarts: u64,
+    pub dead_letters: usize,
+    /// The path and status of each actor that does not run.
+    pub down: Vec<(String, String)>,
+    /// Of the price datasets, as received from above.
+    pub received: Versions,
+    /// The same as served to the nodes below. They differ at a store that owns its items.
+    pub served: Versions,
+    pub unsent: u64,
+    pub parked: u64,
+    /// Only once somebody should do something about it.
+    pub disk_percent: Option<u64>,
+    /// Label scales with an old price.
+    pub scales_behind: u64,
+    pub till: Option<TillFacts>,
+    pub figures: Vec<Figure>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TillFacts {
+    pub mode: TillMode,
+    pub cashier: Option<String>,
+    pub shift: Option<u32>,
+    pub is_shift_expired: bool,
+    /// The number, lines and total of the open receipt.
+    pub receipt: Option<(u64, usize, Money)>,
+    /// Why the fiscal device, or the terminal that the till waits for, does not work.
+    pub device_fault: Option<String>,
+    pub has_fiscal_device: bool,
+    pub message: Option<String>,
+}
+
+/// A count of a restaurant or a venue: "covers", "dishes", "seats" or "sessions".
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Figure {
+    pub name: String,
+    pub day: NaiveDate,
+    pub today: i64,
+    pub week_ago: i64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Event {
+    pub id: Uuid,
+    pub at_ms: i64,
+    pub node: String,
+    pub kind: String,
+    pub subject: String,
+    pub who: String,
+    pub why: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Order {
+    pub id: Uuid,
+    pub node: String,
+    pub act: Act,
+    pub who: String,
+    pub why: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Act {
+    /// Lists actors, dead letters and parked documents.
+    Look,
+    /// A server lists the nodes that it knows.
+    Nodes,
+    Actor {
+        path: String,
+        order: String,
+    },
+    PutAwayLetters,
+    RetryParked,
+    PutAwayParked {
+        till: String,
+        sequence: u64,
+    },
+    /// To the server above `node`.
+    SendCatalogue {
+        node: String,
+    },
+    /// An empty text takes the last message off the screen.
+    Message {
+        text: String,
+    },
+    Lock,
+    CloseShift {
+        shift: u32,
+    },
+    /// The entries of a till's journal before this one.
+    Journal {
+        before: u64,
+        limit: u64,
+    },
+    /// What a till's journal has about the receipt with this number.
+    Steps {
+        sequence: u64,
+    },
+    /// Whether a server has this receipt.
+    Trace {
+        till: String,
+        sequence: u64,
+    },
+    /// The reports of a store's restaurant or venue.
+    Sales {
+        language: Language,
+        days: [NaiveDate; 2],
+    },
+    /// Of a later version.
+    #[serde(other)]
+    Unknown,
+}
+
+impl Act {
+    /// The kind and subject of its event; `None` if it changes nothing, or has an event of its own.
+    pub(crate) fn event(&self) -> Option<(&'static str, String)> {
+        Some(match self {
+            Act::PutAwayLetters => ("letters_put_away", String::new()),
+            Act::RetryParked => ("parked_retried", String::new()),
+            Act::PutAwayParked { till, sequence } => ("parked_put_away", format!("{till} #{sequence}")),
+            Act::SendCatalogue { node } => ("catalogue_sent", node.clone()),
+            Act::Message { text } => ("message_sent", text.clone()),
+            Act::Lock => ("till_locked", String::new()),
+            Act::CloseShift { shift } => ("shift_closed_remotely", shift.to_string()),
+            _ => return None,
+        })
+    }
+}
+
+/// `code` chooses a translated text if there is one; `text` is in English.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Refused {
+    pub code: String,
+    pub text: String,
+}
+
+impl Refused {
+    pub fn new(code: &str, text: impl ToString) -> Refused {
+        Refused { code: code.to_owned(), text: text.to_string() }
+    }
+
+    pub fn failed(error: impl ToString) -> Refused {
+        Refused::new("failed", error)
+    }
+
+    pub(crate) fn said(&self, words: &Words) -> String {
+        let own = words.find(&format!("refused-{}", self.code.replace('_', "-")));
+        own.unwrap_or_else(|| words.with("refused-other", [("why", self.text.as_str().into())]))
+    }
+}
+
+pub type Outcome = Result<Vec<Grid>, Refused>;
+
+/// A table of texts. Titles are the keys of texts, or already in the reader's language.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Grid {
+    pub title: String,
+    pub columns: Vec<(String, Content)>,
+    pub rows: Vec<Vec<String>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Content {
+    Number,
+    /// Milliseconds since 1970.
+    Time,
+    /// One of a closed list, to be translated.
+    Word,
+    #[serde(other)]
+    Text,
+}
+
+impl Grid {
+    pub fn new<const N: usize>(
+        title: &str,
+        columns: [(&str, Content); N],
+        rows: impl IntoIterator<Item = [String; N]>,
+    ) -> Grid {
+        let columns = columns.map(|(name, content)| (name.to_owned(), content)).into();
+        Grid { title: title.to_owned(), columns, rows: rows.into_iter().map(Vec::from).collect() }
+    }
+
+    /// The first rows of a report, in the language of `words`.
+    pub fn of_report(words: &Words, title: String, table: &Table) -> Grid {
+        let content = |is_number| if is_number { Content::Number } else { Content::Text };
+        let rows = table.rows.iter().take(web::sheet::ROWS_SHOWN);
+        Grid {
+            title,
+            columns: table.columns.iter().map(|it| (it.title(words), content(it.kind.is_number()))).collect(),
+            rows: rows.map(|row| row.iter().map(|cell| cell.shown(words)).collect()).collect(),
+        }
+    }
+}
+
+/// The request `NODE_REPORT`. Its answer is a list of [`Order`]s; without any it comes after `hold_ms`.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Call {
+    /// Those that changed, each with its age in milliseconds.
+    pub(crate) reports: Vec<(Report, i64)>,
+    pub(crate) events: Vec<Event>,
+    pub(crate) outcomes: Vec<(Uuid, Outcome)>,
+    /// Orders that were received lately, and need not be sent again.
+    pub(crate) received: Vec<Uuid>,
+    pub(crate) hold_ms: u64,
+}

@@ -1,0 +1,57 @@
+//! Entries for the log of changes. The book is a database of its own, so an entry follows its change; the book's
+//! statements stay the record of every amount.
+
+use migrations::changes::{self, Change};
+use serde_json::{Map, Value, json};
+use web::forms::Filled;
+use web::page::Page;
+
+use super::Accounts;
+use crate::desk::words::{card_word, decimal, wallet_word};
+use crate::machine::Now;
+use crate::machine::root::Root;
+
+/// Whoever knows a whole number can pay with it.
+fn masked(number: &str) -> String {
+    format!("…{}", number.get(number.len().saturating_sub(4)..).unwrap_or_default())
+}
+
+/// What an administrator can change about a customer.
+pub(super) fn customer(root: &Root, owner: u64, now: Now) -> Value {
+    let Some(it) = root.customer(owner) else { return Value::Null };
+    let cards = it.cards.iter().map(|card| {
+        format!("{} {} {}", masked(&card.number), card_word(card.state), card.day_max.map(decimal).unwrap_or_default())
+    });
+    let mut record = json!({
+        "name": it.name, "blocked": it.blocked, "birthday": it.birthday, "referred_by": it.referred_by,
+        "cards": Vec::from_iter(cards),
+    });
+    for wallet in root.wallets_now(owner, now.moment.day) {
+        let name = format!("{}.{}", wallet_word(wallet.wallet), wallet.asset);
+        record[format!("{name} limit")] = decimal(wallet.limit).into();
+        record[name] = decimal(wallet.balance).into();
+    }
+    record
+}
+
+/// A submitted form, for what has no earlier state.
+pub(super) fn form(sent: &Filled) -> Value {
+    let shown = sent
+        .iter()
+        .filter(|(name, value)| !value.is_empty() && !["operation", web::forms::stale::SEEN].contains(&name.as_str()));
+    let field = |(name, value): &(String, String)| {
+        (name.clone(), if name == "number" { masked(value) } else { value.clone() }.into())
+    };
+    Map::from_iter(shown.map(field)).into()
+}
+
+pub(super) async fn write<R>(page: &Page<R, Accounts>, subject: &str, before: &Value, after: &Value) {
+    let written = async {
+        let (transaction, change) = (page.log.begin().await?, Change::between("accounts", subject, before, after));
+        changes::write(&transaction, &page.visitor.name, page.clock.now_ms(), [change]).await?;
+        transaction.commit().await
+    };
+    if let Err(error) = written.await {
+        tracing::error!(%error, subject, who = page.visitor.name, "a change of accounts was made but not logged");
+    }
+}

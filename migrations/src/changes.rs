@@ -1,0 +1,90 @@
+//! The log of changes: who changed what, from what to what. A feature writes it in the transaction of its change.
+
+use sea_orm::{DatabaseTransaction, DbErr, Value as SqlValue};
+use serde_json::{Map, Value, json};
+use uuid::Uuid;
+
+use crate::bulk::{self, Shape};
+
+/// Stands for a value whose name ends in `_hash`.
+pub const HIDDEN: &str = "••••";
+
+#[derive(Clone, Debug, Default)]
+pub struct Change {
+    /// "items", "users" and so on. It decides who may read the entry.
+    pub area: &'static str,
+    /// The key of what was changed.
+    pub subject: String,
+    pub name: String,
+    /// Empty unless it concerns exactly one store.
+    pub store: String,
+    /// "added", "changed", "removed", or a word of the area.
+    pub action: &'static str,
+    /// For each field that differs, its old and its new value.
+    pub fields: Map<String, Value>,
+}
+
+impl Change {
+    /// Compares two JSON objects; null stands for a record that does not exist.
+    pub fn between(area: &'static str, subject: &str, before: &Value, after: &Value) -> Change {
+        let names = [before, after].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
+        let field = |name: &String| match name.strip_suffix("_hash") {
+            Some(secret) => (secret.to_owned(), json!([before, after].map(|it| it[name].as_str().map(|_| HIDDEN)))),
+            None => (name.clone(), json!([before[name], after[name]])),
+        };
+        let action = match (before, after) {
+            (Value::Null, _) => "added",
+            (_, Value::Null) => "removed",
+            _ => "changed",
+        };
+        let name = after["name"].as_str().or(before["name"].as_str()).unwrap_or_default().to_owned();
+        let fields = names.filter(|name| before[name] != after[name]).map(field).collect();
+        Change { area, subject: subject.to_owned(), name, store: String::new(), action, fields }
+    }
+}
+
+/// A change in which nothing differs is left out. `who` is empty for a command or a partner's file.
+pub async fn write(
+    transaction: &DatabaseTransaction,
+    who: &str,
+    at_ms: i64,
+    changes: impl IntoIterator<Item = Change>,
+) -> Result<(), DbErr> {
+    let mut rows: Vec<SqlValue> = Vec::new();
+    for Change { area, subject, name, store, action, fields } in changes {
+        if action != "changed" || !fields.is_empty() {
+            rows.extend([Uuid::now_v7().simple().to_string().into(), at_ms.into()]);
+            let texts = [who, area, &subject, &name, &store, action, &Value::Object(fields).to_string()];
+            rows.extend(texts.map(|text| crate::storable(text.into())));
+        }
+    }
+    bulk::write(transaction, &CHANGE_LOG, rows).await
+}
+
+/// The area, subject, action and fields of an entry.
+pub async fn read(
+    db: &impl sea_orm::ConnectionTrait,
+    id: &str,
+) -> Result<Option<(String, String, String, Map<String, Value>)>, DbErr> {
+    let select = "SELECT area, subject, action, fields FROM change_log WHERE id = $1";
+    let found = crate::rows::<(String, String, String, String)>(db, select, [id.into()]).await?.pop();
+    Ok(found.map(|(area, subject, action, fields)| {
+        (area, subject, action, serde_json::from_str(&fields).unwrap_or_default())
+    }))
+}
+
+/// `current` with the old values of `fields`. `None` if one of them is hidden, or has changed again since.
+pub fn undone(current: &Value, fields: &Map<String, Value>) -> Option<Value> {
+    let mut record = current.as_object().cloned().unwrap_or_default();
+    for (name, values) in fields {
+        if current[name] != values[1] || values[0] == HIDDEN {
+            return None;
+        }
+        record.insert(name.clone(), values[0].clone());
+    }
+    record.retain(|_, value| !value.is_null());
+    Some(record.into())
+}
+
+const CHANGE_LOG: Shape =
+    Shape::new("change_log", &["id", "at_ms", "who", "area", "subject", "name", "store", "action", "fields"]);

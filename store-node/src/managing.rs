@@ -1,0 +1,20 @@
+//! What a store server and a till tell the fleet about themselves, and the orders that only they can carry out.
+
+pub(crate) mod store;
+pub(crate) mod till;
+
+use std::time::Duration;
+
+use fleet::wire::{PRICE_DATASETS, Report};
+use link::uplink::Status;
+use runtime::reference::ActorRef;
+
+const STATUS_WITHIN: Duration = Duration::from_secs(2);
+
+/// An uplink that does not answer is among the report's actors that are down.
+async fn add_link(link: &ActorRef<Status>, report: &mut Report) {
+    let Ok(status) = link.ask_within(STATUS_WITHIN, Status).await else { return };
+    let prices = status.datasets.iter().filter(|(name, _)| PRICE_DATASETS.contains(name));
+    (report.unsent, report.received) =
+        (status.lag, prices.map(|(name, version)| ((*name).to_owned(), *version)).collect());
+}

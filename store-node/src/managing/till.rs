@@ -1,0 +1,119 @@
+//! A till in the fleet: what its screen shows, its journal, and orders of an administrator.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use domain::journal::Entry;
+use domain::reason::ReasonKind;
+use fleet::wire::Content::{Number, Text, Time, Word};
+use fleet::wire::{Act, Grid, Outcome, Refused, Report, TillFacts};
+use futures_util::future::BoxFuture;
+use link::uplink::Status;
+use messages::v1::view::TillView;
+use migrations::database::Database;
+use runtime::reference::ActorRef;
+use sea_orm::DbErr;
+use till::{RemoteOrder, records};
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+/// With [`DETAILS_BYTES_MAX`] an answer stays below the link's limit for a request.
+const ENTRIES_MAX: u64 = 1_000;
+const DETAILS_BYTES_MAX: usize = 500;
+const MESSAGE_SHOWN_FOR: Duration = Duration::from_secs(600);
+
+/// A message for the cashier, and until when it is shown.
+pub(crate) type Message = Option<(String, Instant)>;
+
+pub(crate) struct Till {
+    pub(crate) link: ActorRef<Status>,
+    pub(crate) orders: ActorRef<RemoteOrder>,
+    pub(crate) views: watch::Receiver<Arc<TillView>>,
+    pub(crate) message: watch::Sender<Message>,
+    pub(crate) database: Database,
+}
+
+fn facts(view: &TillView) -> TillFacts {
+    let reason = view.fiscal.reason.as_ref();
+    TillFacts {
+        mode: view.mode,
+        cashier: view.operator.clone(),
+        shift: view.shift,
+        is_shift_expired: view.shift_expired,
+        receipt: (!view.lines.is_empty() && view.closed.is_none()).then_some((
+            view.sequence,
+            view.lines.len(),
+            view.total,
+        )),
+        device_fault: (!view.fiscal.works).then(|| reason.map(ToString::to_string).unwrap_or_default()),
+        has_fiscal_device: reason.is_none_or(|reason| reason.kind != ReasonKind::NoneHere),
+        message: view.message.clone(),
+    }
+}
+
+fn listed(title: &str, entries: Result<Vec<Entry>, DbErr>) -> Outcome {
+    let row = |entry: Entry| {
+        let record = records::record(&entry).map(|record| serde_json::json!(record));
+        let mut details = record.map_or_else(|error| error.to_string(), |record| outline(&record));
+        if details.len() > DETAILS_BYTES_MAX {
+            details.replace_range(details.floor_char_boundary(DETAILS_BYTES_MAX).., "…");
+        }
+        [entry.sequence.to_string(), entry.at_ms.to_string(), entry.kind.into_owned(), details]
+    };
+    let columns = [("entry", Number), ("at", Time), ("step", Word), ("details", Text)];
+    Ok(vec![Grid::new(title, columns, entries.map_err(Refused::failed)?.into_iter().map(row))])
+}
+
+/// "name: Milk, price: 89.90": the record's plain values, without those that say nothing.
+fn outline(value: &serde_json::Value) -> String {
+    use serde_json::Value;
+    let field = |(name, value): (&String, &Value)| match (outline(value), value) {
+        (inner, Value::Object(_) | Value::Array(_)) => inner,
+        (inner, _) if inner.is_empty() || name == "at" => String::new(),
+        (inner, _) => format!("{name}: {inner}"),
+    };
+    let parts: Vec<String> = match value {
+        Value::Object(fields) => {
+            let others = fields.iter().filter(|(name, _)| *name != "name");
+            fields.get_key_value("name").into_iter().chain(others).map(field).collect()
+        }
+        Value::Array(values) => values.iter().map(outline).collect(),
+        Value::Null | Value::Bool(false) => Vec::new(),
+        Value::String(text) => vec![text.replace(char::is_control, " ")],
+        other => vec![other.to_string()],
+    };
+    Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join(", ")
+}
+
+impl fleet::Local for Till {
+    fn report<'a>(&'a self, report: &'a mut Report) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            super::add_link(&self.link, report).await;
+            let view = self.views.borrow().clone();
+            (report.till, report.disk_percent) = (Some(facts(&view)), view.disk_percent);
+        })
+    }
+
+    fn act<'a>(&'a self, act: &'a Act, by: &'a str) -> BoxFuture<'a, Option<Outcome>> {
+        let order = async |order| {
+            let done = self.orders.ask(order).await.map_err(Refused::failed)?;
+            done.map(|()| Vec::new()).map_err(|error| Refused::new(error.code(), &error))
+        };
+        Box::pin(async move {
+            Some(match *act {
+                Act::Message { ref text } => {
+                    let text = Some(text.replace(char::is_control, " ")).filter(|text| !text.is_empty());
+                    self.message.send_replace(text.map(|text| (text, Instant::now() + MESSAGE_SHOWN_FOR)));
+                    Ok(Vec::new())
+                }
+                Act::Lock => order(RemoteOrder::Lock { by: by.to_owned() }).await,
+                Act::CloseShift { shift } => order(RemoteOrder::CloseShift { shift, by: by.to_owned() }).await,
+                Act::Journal { before, limit } => {
+                    listed("journal", records::journal_before(&self.database, before, limit.min(ENTRIES_MAX)).await)
+                }
+                Act::Steps { sequence } => listed("steps", records::steps(&self.database, sequence, ENTRIES_MAX).await),
+                _ => return None,
+            })
+        })
+    }
+}

@@ -1,0 +1,44 @@
+"""A mail server and a webhook endpoint. Prints a line of JSON for each delivery; the first call is answered with 503."""
+
+import email
+import email.policy
+import json
+import sys
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+from aiosmtpd.controller import Controller
+from standardwebhooks.webhooks import Webhook
+
+mail_port, hook_port, secret = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3]
+
+
+def tell(**facts):
+    sys.stdout.write(json.dumps(facts) + "\n")
+    sys.stdout.flush()
+
+
+class Inbox:
+    async def handle_DATA(self, server, session, envelope):
+        mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
+        files = {part.get_filename(): part.get_payload(decode=True).decode("utf-8-sig") for part in mail.iter_attachments()}
+        tell(to=envelope.rcpt_tos, subject=str(mail["subject"]), text=mail.get_body().get_content(), files=files)
+        return "250 OK"
+
+
+class Endpoint(BaseHTTPRequestHandler):
+    calls = 0
+
+    def do_POST(self):
+        event = Webhook(secret).verify(self.rfile.read(int(self.headers["content-length"])), dict(self.headers))
+        Endpoint.calls += 1
+        status = 503 if Endpoint.calls == 1 else 204
+        tell(id=self.headers["webhook-id"], status=status, event=event)
+        self.send_response(status)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+Controller(Inbox(), hostname="127.0.0.1", port=mail_port, ready_timeout=30).start()
+HTTPServer(("127.0.0.1", hook_port), Endpoint).serve_forever()

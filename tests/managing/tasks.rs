@@ -1,0 +1,151 @@
+//! A manager's everyday questions in Chromium: each from the first page in three clicks at most, by every role that
+//! may ask it. Typing into a field and pressing Enter is no click.
+
+use web::rights::Role::{self, HqAdmin, HqAnalyst, Operator, StoreAdmin};
+
+use super::{TWO_MONDAYS, json, office, shows, user};
+use crate::catering::browser::Browser;
+use crate::catering::visitor::PASSWORD;
+use crate::promoting::shop::Shop;
+use crate::sandbox::in_system;
+use Step::{Click, Type};
+
+const ENTER: &str = "\u{e007}";
+
+enum Step {
+    Click(&'static str),
+    Type(&'static str, &'static str),
+}
+
+const SELLERS: &[Role] = &[HqAdmin, HqAnalyst, StoreAdmin];
+const EVERYBODY: &[Role] = &[HqAdmin, HqAnalyst, StoreAdmin, Operator];
+
+/// Who asks, their steps, and a pattern for the text that answers.
+const TASKS: [(&[Role], &[Step], &str); 9] = [
+    // Yesterday against the same day last week, in one store.
+    (
+        SELLERS,
+        &[Click("main a[href='/today?store=S1']"), Click(".switch a[href$='day=2026-06-08']")],
+        "208.50 a week before: 89.90",
+    ),
+    // The receipt of 13:05 with milk.
+    (
+        SELLERS,
+        &[
+            Click("nav a[href='/receipts']"),
+            Type("[name=time]", "13:05"),
+            Type("[name=item]", "milk\u{e007}"),
+            Click("main:has([name=item][value=milk]) tbody a"),
+        ],
+        "S1/1-2 .* dented",
+    ),
+    // The cashier who voids most.
+    (
+        SELLERS,
+        &[Click("nav a[href='/reports']"), Click("a[href^='/reports/cashiers']")],
+        "Drawer openings 1 Anna Ivanova .*? 349.00",
+    ),
+    // Who changed a price.
+    (
+        SELLERS,
+        &[Click("nav a[href='/changes']"), Type("[name=text]", "Chocolate\u{e007}")],
+        "editor .*?119.99 → 125.00",
+    ),
+    // Stock.
+    (SELLERS, &[Click("nav a[href='/stock']"), Type("[name=q]", "milk\u{e007}")], "Milk.*?[-−]3"),
+    // Why an actor restarted, and who did it.
+    (
+        EVERYBODY,
+        &[Click("nav a[href='/nodes']"), Click("a[href='/events']")],
+        "S1/1 Restarted by order sales/till editor scanner hung",
+    ),
+    // A till that has been silent for an hour.
+    (
+        EVERYBODY,
+        &[Click("nav a[href='/nodes']"), Click("a[href$='silent_for_an_hour']")],
+        "Unsent S1/2 Offline, \\d+ h.*Till is silent",
+    ),
+    // A customer's points; give 100.
+    (&[HqAnalyst], &[Click("nav a[href='/accounts']"), Click("tbody a")], "Card holder.* 40.00"),
+    (
+        &[HqAdmin],
+        &[
+            Click("nav a[href='/accounts']"),
+            Click("tbody a"),
+            Click("details:has([value=adjust]) summary"),
+            Type("form:has([value=adjust]) [name=amount]", "100"),
+            Type("form:has([value=adjust]) [name=reason]", "apology\u{e007}"),
+        ],
+        "second person",
+    ),
+];
+
+/// The second person allows the 100 points.
+const ALLOW: [Step; 3] =
+    [Click("nav a[href='/accounts']"), Click("details:has([value=allow]) summary"), Click("[value=allow]")];
+
+async fn sign_in(browser: &Browser, at: &str, name: &str) {
+    browser.go(&format!("{at}/sign-in")).await;
+    browser.key_in("[name=name]", name).await;
+    browser.key_in("[name=password]", &format!("{PASSWORD}{ENTER}")).await;
+    browser.holds(&format!("document.querySelector('.who a')?.innerText == '{name}'")).await;
+}
+
+async fn carry_out(browser: &Browser, at: &str, steps: &[Step], answer: &str) {
+    assert!(steps.iter().filter(|step| matches!(step, Click(_))).count() <= 3);
+    browser.go(at).await;
+    for step in steps {
+        match step {
+            Click(selector) => browser.click(selector).await,
+            Type(selector, text) => browser.key_in(selector, text).await,
+        }
+    }
+    browser
+        .holds(&format!("new RegExp({answer:?}).test(document.querySelector('main').innerText.replace(/\\s+/g, ' '))"))
+        .await;
+}
+
+#[test]
+#[ignore = "needs chromium and chromedriver"]
+fn each_role_answers_its_questions_in_three_clicks() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        shop.run(TWO_MONDAYS).await;
+        let editor = user(&mut shop, "editor", HqAdmin, &[]).await;
+        let mut item = json(&editor, "/api/v1/items/CHOC").await;
+        item["price"] = "125.00".into();
+        editor.ask(reqwest::Method::PUT, "/api/v1/items/CHOC").json(&item).send().await.expect("an answer");
+        shows(&editor, "/nodes/node?node=S1%2F1", "Anna Ivanova").await;
+        editor
+            .post("/nodes/node", &[("node", "S1/1"), ("do", "restart"), ("why", "scanner hung")])
+            .await
+            .expect("it is done");
+        shows(&editor, "/events", "scanner hung").await;
+        shop.run(r#"{"do":"link","till":2,"between":["till","store"],"up":false}"#).await;
+        shows(&editor, "/nodes", "Till is silent").await;
+        shop.run(r#"{"do":"close_shift","till":1,"counted":"0.00","approver":"9"}"#).await;
+        shop.run(r#"{"do":"open_shift","operator":"1","pin":"1111","at":"2026-06-09T08:00:00+03:00"}"#).await;
+        shows(&editor, "/nodes?show=silent_for_an_hour", "S1/2").await;
+
+        let (browser, at) = (Browser::open(shop.folder.path()).await, editor.at.clone());
+        for role in EVERYBODY {
+            user(&mut shop, role.as_str(), *role, if *role == StoreAdmin { &["S1"] } else { &[] }).await;
+            sign_in(&browser, &at, role.as_str()).await;
+            for (_, steps, answer) in TASKS.iter().filter(|(roles, ..)| roles.contains(role)) {
+                carry_out(&browser, &at, steps, answer).await;
+            }
+        }
+        sign_in(&browser, &at, "editor").await;
+        carry_out(&browser, &at, &ALLOW, "hq_admin .*editor").await;
+        assert_eq!(json(&editor, "/api/accounts/customers/7000000001/balance").await["balance"], "140.00");
+        let log = migrations::rows::<String>(
+            &office(&mut shop).reader,
+            "SELECT who FROM change_log WHERE area = 'accounts' ORDER BY id",
+            [],
+        )
+        .await;
+        assert_eq!(log.expect("the log"), ["hq_admin", "editor"]);
+        browser.close().await;
+        shop.close().await;
+    });
+}
