@@ -243,7 +243,7 @@ fn settings_that_make_no_sense() {
         &format!("lisen = 3\n{HQ}"),
         &expect![[r#"
         exit 64
-        hq-node: settings node.toml: unknown field `lisen`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`, `exchange`
+        hq-node: settings node.toml: unknown field `lisen`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`, `exchange`, `dispatch`
     "#]],
     );
     let folder = folder_with(&[]);
@@ -293,7 +293,7 @@ fn a_report_that_does_not_exist() {
         &["report", "profit", "--data", "hq"],
         &expect![[r#"
             exit 1
-            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays
+            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way
         "#]],
     );
     check(

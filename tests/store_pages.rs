@@ -161,7 +161,8 @@ fn every_page_of_a_store_asks_who_comes_and_what_they_may() {
                 "GET /SET-ERPIntegration/SET/{service}",
                 "POST /SET-ERPIntegration/SET/{service}",
                 "GET /exchange/commerceml",
-                "POST /exchange/commerceml"
+                "POST /exchange/commerceml",
+                "GET /api/openapi.json"
             ]
         );
         assert!(Role::StoreAdmin.may(Right::OperateScales) && !Role::HqAnalyst.may(Right::OperateScales));

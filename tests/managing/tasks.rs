@@ -1,6 +1,9 @@
 //! A manager's everyday questions in Chromium: each from the first page in three clicks at most, by every role that
 //! may ask it. Typing into a field and pressing Enter is no click.
 
+use domain::stock::document::Kind;
+use fleet::wire::Report;
+use runtime::clock::Clock;
 use web::rights::Role::{self, HqAdmin, HqAnalyst, Operator, StoreAdmin};
 
 use super::{TWO_MONDAYS, json, office, shows, user};
@@ -8,6 +11,7 @@ use crate::catering::browser::Browser;
 use crate::catering::visitor::PASSWORD;
 use crate::promoting::shop::Shop;
 use crate::sandbox::in_system;
+use crate::stocking::books::{document, supplier};
 use Step::{Click, Type};
 
 const ENTER: &str = "\u{e007}";
@@ -52,7 +56,15 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
         "editor .*?119.99 → 125.00",
     ),
     // Stock.
-    (SELLERS, &[Click("nav a[href='/stock']"), Type("[name=q]", "milk\u{e007}")], "Milk.*?[-−]3"),
+    (
+        SELLERS,
+        &[
+            Click("nav a[href='/stock']"),
+            Type("[name=q]", "milk\u{e007}"),
+            Click("main:has([name=q][value=milk]) tbody a"),
+        ],
+        "Milk.* 9 .*450.00",
+    ),
     // Why an actor restarted, and who did it.
     (
         EVERYBODY,
@@ -63,7 +75,7 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
     (
         EVERYBODY,
         &[Click("nav a[href='/nodes']"), Click("a[href$='silent_for_an_hour']")],
-        "Unsent S1/2 Offline, \\d+ h.*Till is silent",
+        "Unsent S1/7 (Offline|Unknown), 2 h[^/]*$",
     ),
     // A customer's points; give 100.
     (&[HqAnalyst], &[Click("nav a[href='/accounts']"), Click("tbody a")], "Card holder.* 40.00"),
@@ -76,7 +88,7 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
             Type("form:has([value=adjust]) [name=amount]", "100"),
             Type("form:has([value=adjust]) [name=reason]", "apology\u{e007}"),
         ],
-        "second person",
+        "Requested. Another person must allow it",
     ),
 ];
 
@@ -111,21 +123,34 @@ fn each_role_answers_its_questions_in_three_clicks() {
     in_system(async {
         let mut shop = Shop::open().await;
         shop.run(TWO_MONDAYS).await;
+        // Silence is measured by the machine's clock: the head office starts with a report that is over two hours old.
+        let (heard_ms, report) =
+            (Clock::system().now_ms() - 150 * 60_000, Report { node: "S1/7".to_owned(), ..Report::default() });
+        let insert = "INSERT INTO node_report VALUES ('S1/7', $1, $2)";
+        migrations::run(&office(&mut shop).writer, insert, [heard_ms.into(), messages::codec::to_body(&report).into()])
+            .await
+            .expect("a row");
+        shop.chain().crash_hq().await.expect("it starts again");
+        let (stock, at) =
+            (shop.chain().hq().expect("it runs").stock(), "2026-06-01T08:00:00+03:00".parse().expect("a time"));
+        stock.put_supplier(supplier()).await.expect("a supplier");
+        stock
+            .enter("editor", document(Kind::Delivery, "S1", at, &[("MILK", 12, "50.00")]))
+            .await
+            .expect("it is posted");
         let editor = user(&mut shop, "editor", HqAdmin, &[]).await;
         let mut item = json(&editor, "/api/v1/items/CHOC").await;
         item["price"] = "125.00".into();
         editor.ask(reqwest::Method::PUT, "/api/v1/items/CHOC").json(&item).send().await.expect("an answer");
-        shows(&editor, "/nodes/node?node=S1%2F1", "Anna Ivanova").await;
+        shows(&editor, "/nodes/node?node=S1%2F1", "Restart the till").await;
         editor
             .post("/nodes/node", &[("node", "S1/1"), ("do", "restart"), ("why", "scanner hung")])
             .await
             .expect("it is done");
         shows(&editor, "/events", "scanner hung").await;
-        shop.run(r#"{"do":"link","till":2,"between":["till","store"],"up":false}"#).await;
-        shows(&editor, "/nodes", "Till is silent").await;
         shop.run(r#"{"do":"close_shift","till":1,"counted":"0.00","approver":"9"}"#).await;
         shop.run(r#"{"do":"open_shift","operator":"1","pin":"1111","at":"2026-06-09T08:00:00+03:00"}"#).await;
-        shows(&editor, "/nodes?show=silent_for_an_hour", "S1/2").await;
+        shows(&editor, "/nodes?show=silent_for_an_hour", "S1/7</a>").await;
 
         let (browser, at) = (Browser::open(shop.folder.path()).await, editor.at.clone());
         for role in EVERYBODY {

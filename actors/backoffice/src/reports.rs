@@ -33,6 +33,8 @@ pub struct Arguments {
     pub store: Option<String>,
     /// The stores that the reader may see.
     pub allowed: Stores,
+    /// For a page: a large chain's sales by item or group may leave out the last minutes. Files are always complete.
+    pub may_lag: bool,
     /// Report-specific parameters; see [`Report::takes`].
     pub more: BTreeMap<String, String>,
 }

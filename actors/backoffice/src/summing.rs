@@ -1,5 +1,4 @@
-//! Sums that are made in the background: by cashier for days from before the upgrade, and of the whole chain for days
-//! that no longer change.
+//! Sums that are made in the background: by cashier for days from before the upgrade, and of the whole chain by day.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -7,6 +6,7 @@ use std::time::Duration;
 
 use chrono::NaiveDate;
 use messages::codec::from_body;
+use migrations::bulk::{self, Shape};
 use migrations::database::Database;
 use migrations::writes::Writes;
 use migrations::{rows, run};
@@ -14,13 +14,13 @@ use runtime::chore::Chore;
 use runtime::spec::ChildSpec;
 use sea_orm::{DbErr, Value};
 
-use crate::reports::sums::SHAPES;
+use crate::reports::sums::{LARGE_DAY_RECEIPTS, Row, SHAPES};
 use crate::totals::{Sums, Totals, write_cashiers};
 
 /// Leaves most of the time to new receipts.
 const PAUSE: Duration = Duration::from_millis(20);
 /// A day that got no receipt for this long is summed.
-const QUIET: Duration = Duration::from_secs(300);
+const QUIET: Duration = Duration::from_secs(180);
 const RETRY: Duration = Duration::from_secs(600);
 /// Receipts that are decoded before other actors get the thread.
 const DECODED_AT_ONCE: usize = 200;
@@ -76,33 +76,52 @@ pub fn chain(database: Database) -> ChildSpec<Chore> {
     Chore::spec("trade/chain-sums", QUIET, QUIET, look)
 }
 
-/// Sums the days whose counts are as `seen`, and returns the counts for the next call.
+/// Sums the days whose counts are as `seen`, and large days that still change. Returns the counts for the next call.
 ///
-/// A day's sums are stamped with its count of receipts. Counts only grow, so a late receipt outdates the stamp, and
-/// reports read the stores' own sums until the day has been summed again.
+/// A day's sums are stamped with its count of receipts. Counts only grow, so a late receipt outdates the stamp.
 pub async fn sum_chain(database: &Database, seen: &Counts) -> Result<Counts, DbErr> {
     let counted = "SELECT business_day, CAST(SUM(receipts) AS BIGINT) FROM sales_store GROUP BY business_day";
     let counts = Counts::from_iter(rows(&database.reader, counted, []).await?);
     let stamps =
         Counts::from_iter(rows(&database.reader, "SELECT business_day, receipts FROM sales_chain_day", []).await?);
-    for (day, count) in
-        counts.iter().rev().filter(|(day, count)| seen.get(day) == Some(count) && stamps.get(day) != Some(count))
-    {
-        let transaction = database.begin().await?;
-        let stamp =
-            "INSERT INTO sales_chain_day VALUES ($1, $2) ON CONFLICT (business_day) DO UPDATE SET receipts = $2";
-        run(&transaction, stamp, [(*day).into(), (*count).into()]).await?;
-        for shape in SHAPES.iter().filter(|shape| shape.is_chained) {
-            let key = || [Value::from(shape.by), (*day).into()];
-            run(&transaction, "DELETE FROM sales_chain WHERE summed_by = $1 AND business_day = $2", key()).await?;
-            let (columns, table, group) = (shape.columns(true), shape.table, shape.group);
-            let sum = format!(
-                "INSERT INTO sales_chain SELECT $1, $2, {columns} FROM {table} WHERE business_day = $2 GROUP BY {group}"
-            );
-            run(&transaction, &sum, key()).await?;
+    for (day, count) in counts.iter().rev() {
+        if stamps.get(day) != Some(count) && (seen.get(day) == Some(count) || *count >= LARGE_DAY_RECEIPTS) {
+            sum_day(database, *day, *count).await?;
+            tokio::time::sleep(PAUSE).await;
         }
-        transaction.commit().await?;
-        tokio::time::sleep(PAUSE).await;
     }
     Ok(counts)
 }
+
+/// `count` was read before the sums, so a receipt that comes in between only outdates the stamp.
+async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), DbErr> {
+    let (mut values, shapes) = (Vec::<Value>::new(), SHAPES.iter().filter(|shape| shape.is_chained));
+    for shape in shapes.clone() {
+        let select = format!(
+            "SELECT {} FROM {} WHERE business_day = $1 GROUP BY {}",
+            shape.columns(true),
+            shape.table,
+            shape.group
+        );
+        for (key, name, counted, sales, returns, vat) in rows::<Row>(&database.reader, &select, [day.into()]).await? {
+            values.extend([shape.by.into(), day.into(), key.into(), name.into()]);
+            values.extend([counted, sales, returns, vat].map(Value::from));
+        }
+    }
+    let transaction = database.begin().await?;
+    let stamp = "INSERT INTO sales_chain_day VALUES ($1, $2) ON CONFLICT (business_day) DO UPDATE SET receipts = $2";
+    run(&transaction, stamp, [day.into(), count.into()]).await?;
+    for shape in shapes {
+        run(
+            &transaction,
+            "DELETE FROM sales_chain WHERE summed_by = $1 AND business_day = $2",
+            [shape.by.into(), day.into()],
+        )
+        .await?;
+    }
+    bulk::write(&transaction, &SALES_CHAIN, values).await?;
+    transaction.commit().await
+}
+
+const SALES_CHAIN: Shape =
+    Shape::new("sales_chain", &["summed_by", "business_day", "key", "name", "counted", "sales", "returns", "vat"]);

@@ -25,7 +25,8 @@ const PAGE_DOCUMENTS: usize = 200;
 const DOCUMENTS_MAX: usize = 200_000;
 /// Lines of documents in one file for the accountant.
 const EXPORTED_LINES_MAX: usize = 300_000;
-const ROWS_MAX: i64 = 1_000_000;
+/// A longer report is refused, since a cut one would have wrong totals.
+const ROWS_MAX: usize = 1_000_000;
 
 /// How stock is valued; also the name of its column.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::Display, strum::EnumString, strum::VariantArray)]
@@ -218,7 +219,7 @@ impl Period<'_> {
             .table())
     }
 
-    async fn vat_sales(&self) -> Result<Table, DbErr> {
+    async fn vat_sales(&self) -> Result<Table, Error> {
         let (open, values) = closing::open_vat(closing::closed(self.db).await?);
         // Stores that keep no stock pay VAT too.
         let (stores, named) =
@@ -227,8 +228,9 @@ impl Period<'_> {
             "SELECT day, store, rate, late, gross, vat FROM (SELECT * FROM stock_vat UNION ALL {open}) book \
              WHERE {stores} AND day BETWEEN ? AND ? ORDER BY day, store, rate, late LIMIT ?"
         );
-        let values = [values, named, values![self.from, self.to, ROWS_MAX]].concat();
+        let values = [values, named, values![self.from, self.to, ROWS_MAX as i64 + 1]].concat();
         let found: Vec<(NaiveDate, String, i64, i64, i64, i64)> = rows::all(self.db, &text, values).await?;
+        check_count("lines", found.len(), ROWS_MAX)?;
         let rate = |rate: i64| u32::try_from(rate).map_or(VatRate::None, |hundredths| VatRate::Percent { hundredths });
         let rows = Rows::new(&found).text("day", |it| it.0).text("store", |it| &it.1);
         let rows = rows.word("entry", |it| if it.3 == 0 { "receipts" } else { "late_receipts" });
@@ -286,7 +288,7 @@ impl Period<'_> {
         Ok(rows.money("value", |it| self.method.of(it.1).minor()).summed().table())
     }
 
-    async fn revaluations(&self) -> Result<Table, DbErr> {
+    async fn revaluations(&self) -> Result<Table, Error> {
         let (filter, values) = self.filter();
         revaluations(self.db, self.method, &filter, values).await
     }
@@ -360,13 +362,14 @@ pub(crate) async fn revaluations(
     method: Method,
     filter: &str,
     values: Vec<sea_orm::Value>,
-) -> Result<Table, DbErr> {
+) -> Result<Table, Error> {
     let text = format!(
         "SELECT r.item, r.day, r.store, COALESCE(d.kind, 'late_receipts'), COALESCE(d.store || '-' || CAST(d.number AS TEXT), ''), \
          r.movements, r.{method} FROM (SELECT * FROM stock_revaluation WHERE {filter}) r \
-         LEFT JOIN stock_document d ON d.id = r.document ORDER BY r.day DESC, r.store, r.item LIMIT {ROWS_MAX}"
+         LEFT JOIN stock_document d ON d.id = r.document ORDER BY r.day DESC, r.store, r.item LIMIT {ROWS_MAX} + 1"
     );
     let found: Vec<(String, NaiveDate, String, String, String, i64, i64)> = rows::all(db, &text, values).await?;
+    check_count("lines", found.len(), ROWS_MAX)?;
     let rows = Rows::new(&found).text("item", |it| &it.0).text("day", |it| it.1).text("store", |it| &it.2);
     let rows = rows.word("cause", |it| &it.3).text("number", |it| &it.4).count("movements", |it| it.5).summed();
     Ok(rows.column(Column::money("value_change"), |it| Cell::Money(Money::from_minor(it.6))).summed().table())

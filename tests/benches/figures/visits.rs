@@ -1,7 +1,7 @@
 //! The time of a head office's page beside that of a bare query, and the pages about receipts in a large chain.
 
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use backoffice::summing::sum_chain;
 use chrono::{DateTime, TimeDelta};
@@ -15,7 +15,8 @@ use crate::books::Books;
 use crate::ledger;
 use crate::table::{Table, Times, ms};
 
-const VISITS: usize = 9;
+const VISITS: usize = 15;
+const MEASURED_FOR: Duration = Duration::from_secs(10);
 const TOKEN: &str = "the-token-of-the-benches";
 const STORES: u64 = 1_000;
 const TILLS: u32 = 5;
@@ -32,7 +33,8 @@ pub(crate) async fn office(folder: &Path) -> HqNode {
 pub(crate) async fn measure(table: &mut Table, hq: &HqNode, what: &str, path: &str, bare: &str) {
     let (client, reader, mut page, mut query) =
         (reqwest::Client::new(), &hq.database().reader, Times::default(), Times::default());
-    for _ in 0..VISITS {
+    let first = Instant::now();
+    for _ in (0..VISITS).take_while(|_| first.elapsed() < MEASURED_FOR) {
         let began = Instant::now();
         let answer =
             client.get(format!("{}{path}", hq.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
@@ -72,22 +74,29 @@ pub(crate) async fn receipts(table: &mut Table) {
         };
         books.take(&(0..RECEIPTS).map(sale).collect::<Vec<_>>()).await;
     }
-    // The last day is still going on, so the chain has no sums of it.
-    let mut over = sum_chain(hq.database(), &Default::default()).await.expect("the counts");
-    over.pop_last();
-    sum_chain(hq.database(), &over).await.expect("the sums");
+    // The last day is still going on, so its sums for the chain are outdated.
+    sum_chain(hq.database(), &Default::default()).await.expect("the sums");
+    let at = start + TimeDelta::days(9);
+    books
+        .take(&[Receipt {
+            at,
+            business_day: at.date_naive(),
+            till: TillId(9),
+            sequence: 1,
+            ..ledger::receipt("S1", 1)
+        }])
+        .await;
     let (day, days) = ("business_day = '2026-03-09'", "from=2026-03-09&to=2026-03-09");
     let newest = format!("SELECT body FROM receipt WHERE {day} ORDER BY at_ms DESC LIMIT 50");
     let of_store = format!("SELECT body FROM receipt WHERE {day} AND store = 'S500'");
     let sums = |key: &str, table: &str| {
         format!("SELECT {key}, SUM(sales) FROM {table} WHERE business_day IN ('2026-03-02', '2026-03-09') GROUP BY 1")
     };
-    let (all, past) = ("from=2026-03-02&to=2026-03-11", "from=2026-03-02&to=2026-03-10");
+    let all = "from=2026-03-02&to=2026-03-11";
     let by = |key: &str, table: &str, only: &str| {
         format!("SELECT {key}, SUM(sales) FROM {table} WHERE {only} GROUP BY {key}")
     };
-    let (before, one) =
-        ("business_day < '2026-03-11'", "business_day IN ('2026-03-02', '2026-03-09') AND store = 'S500'");
+    let one = "business_day IN ('2026-03-02', '2026-03-09') AND store = 'S500'";
     let tills = "SELECT * FROM till_state".to_owned();
     for (what, path, bare) in [
         ("the first page", "/".to_owned(), &tills),
@@ -108,11 +117,11 @@ pub(crate) async fn receipts(table: &mut Table) {
         ("  by till", format!("/sales?{all}&by=till"), &by("store, till", "sales_hour", "TRUE")),
         ("  by item", format!("/sales?{all}&by=product"), &by("code", "sales_item", "TRUE")),
         (
-            "  by item, without the day that goes on",
-            format!("/sales?{past}&by=product"),
-            &by("code", "sales_item", before),
+            "  by item, as a file",
+            format!("/sales/export?{all}&by=product&format=csv"),
+            &by("code", "sales_item", "TRUE"),
         ),
-        ("  by group, the same", format!("/sales?{past}&by=group"), &by("code", "sales_item", before)),
+        ("  by group", format!("/sales?{all}&by=group"), &by("code", "sales_item", "TRUE")),
         ("  by cashier, with voids", format!("/reports/cashiers?{all}"), &by("operator", "sales_cashier", "TRUE")),
         ("  by weekday and hour", format!("/reports/weekdays?{all}"), &by("business_day, hour", "sales_hour", "TRUE")),
         ("the chain's newest receipts", format!("/receipts?{days}"), &newest),

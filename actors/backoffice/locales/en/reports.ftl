@@ -106,3 +106,4 @@ word-document-put-away = Parked document put away
 stores-cut = Each table shows 200 rows, those with a trouble first.
 stores-search = Search all nodes
 reports-saved = Saved reports
+report-lags = The newest receipts ({ $count }) come onto this page within minutes; the files have them already.

@@ -51,6 +51,7 @@ impl Query {
             store: given(&self.store).map(str::to_owned),
             more: self.more.iter().filter_map(|(name, value)| Some((name.clone(), given(value)?.to_owned()))).collect(),
             allowed: visitor.stores.clone(),
+            may_lag: false,
         }
     }
 
@@ -65,7 +66,7 @@ impl Query {
         let refused = |error| refused_in(&page.words, error);
         let made = async {
             self.check(&page.visitor, refused)?;
-            report.run(&page.reader, arguments).await.map_err(refused)
+            report.run(&page.reader, &Arguments { may_lag: true, ..arguments.clone() }).await.map_err(refused)
         };
         made.await.map_or_else(|refusal| (Table::default(), Some(refusal)), |made| (made, None))
     }
@@ -95,6 +96,16 @@ pub async fn run_for(
     query.check(visitor, refused)?;
     let made = reports::find(name).map_err(refused)?.run(reader, &query.arguments(visitor)).await;
     Ok((super::reports::title(&words, name), made.map_err(refused)?))
+}
+
+/// The page's `note`, after a sentence on the receipts that it leaves out, if it does.
+pub async fn with_lag(page: &Reader, arguments: &Arguments, note: String) -> Result<String, Refusal> {
+    let Some(by @ ("product" | "group")) = arguments.by.as_deref() else { return Ok(note) };
+    let days = reports::sums::days(&page.reader, &Arguments { may_lag: true, ..arguments.clone() }, by).await;
+    Ok(match days.map_err(Refusal::failed)?.left_out {
+        0 => note,
+        count => page.words.with("report-lags", [("count", page.words.count(count).into())]) + " " + &note,
+    })
 }
 
 /// This many days up to `to`.

@@ -226,6 +226,7 @@ pub async fn page(
             report.by.iter().map(|by| (*by, words.say(&format!("by-{by}")), arguments.by.as_deref() == Some(by)));
         takes.insert(0, Taken { name: "by", title: words.say("sales-by"), all: None, values: values.collect() });
     }
+    let note = compared_with(words, report, &arguments).unwrap_or_else(|| words.say("report-note"));
     let saved = page.link("reports-saved", "/saved-reports".to_owned());
     let body = Body {
         switch_of: words.say("reports-menu"),
@@ -234,7 +235,7 @@ pub async fn page(
             .chain(saved.map(|(label, href)| Choice { label, href, here: false }))
             .collect(),
         takes,
-        note: compared_with(words, report, &arguments).unwrap_or_else(|| words.say("report-note")),
+        note: query::with_lag(&page, &arguments, note).await?,
         refusal,
         ..Body::new(&page, &path, &arguments, &made, table)
     };

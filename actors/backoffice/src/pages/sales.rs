@@ -68,7 +68,7 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
         switch_of: words.say("sales-by"),
         switch: SALES.by.iter().map(choice).collect(),
         chart: chart(words, &by, &with_gaps(&made, &arguments, page.clock.now().date_naive()), &names),
-        note: words.say("sales-note"),
+        note: query::with_lag(&page, &arguments, words.say("sales-note")).await?,
         refusal,
         ..Body::new(&page, PATH, &arguments, &made, table)
     };

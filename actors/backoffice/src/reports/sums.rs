@@ -15,6 +15,12 @@ use super::{Arguments, ReportError};
 /// A report with more rows than this is of no use to a person, and would fill the memory of a node.
 const ROWS_MAX: usize = 200_000;
 
+/// Summing such a day by item takes longer than a page may; see [`Arguments::may_lag`].
+pub(crate) const LARGE_DAY_RECEIPTS: i64 = 5_000;
+
+/// The values of [`Shape::columns`].
+pub(crate) type Row = (String, String, i64, i64, i64, i64);
+
 #[derive(Clone, Copy)]
 pub(crate) struct Shape {
     pub(crate) by: &'static str,
@@ -25,12 +31,13 @@ pub(crate) struct Shape {
     pub(crate) is_chained: bool,
 }
 
-pub(crate) const SHAPES: [Shape; 8] = [
+pub(crate) const SHAPES: [Shape; 9] = [
     Shape { by: "day", table: "sales_store", group: "business_day", is_chained: false },
     Shape { by: "store", table: "sales_store", group: "store", is_chained: false },
     Shape { by: "till", table: "sales_hour", group: "store, till", is_chained: true },
     Shape { by: "product", table: "sales_item", group: "code", is_chained: true },
     Shape { by: "hour", table: "sales_hour", group: "hour", is_chained: true },
+    Shape { by: "day_hour", table: "sales_hour", group: "business_day, hour", is_chained: true },
     Shape { by: "tender", table: "sales_tender", group: "tender", is_chained: true },
     Shape { by: "vat", table: "sales_vat", group: "rate", is_chained: true },
     Shape { by: "cashier", table: "sales_cashier", group: "operator", is_chained: false },
@@ -95,8 +102,8 @@ pub(crate) async fn summed(
         };
     }
     let mut parts = vec![(shape.table, shape.columns(is_named), shape.group, within(arguments))];
-    if shape.is_chained && arguments.store.is_none() && arguments.allowed.is_all() {
-        let (chained, others) = days(database, arguments).await?;
+    if shape.is_chained {
+        let Days { chained, others, .. } = days(database, arguments, by).await?;
         let on = |days| Condition::all().add(Expr::col("business_day").is_in(days));
         if !chained.is_empty() {
             let columns = format!(
@@ -113,7 +120,7 @@ pub(crate) async fn summed(
         let mut select = Query::select();
         select.expr(Expr::cust(columns)).from(table).cond_where(condition).add_group_by([Expr::cust(group)]);
         for row in not_too_many(database.query_all(select.limit(ROWS_MAX as u64 + 1)).await?, ROWS_MAX)? {
-            let (key, name, counted, sales, returns, vat): (String, _, _, _, _, _) = row.try_get_many_by_index()?;
+            let (key, name, counted, sales, returns, vat): Row = row.try_get_many_by_index()?;
             let key = if by == "hour" { format!("{key:0>2}") } else { key };
             all.entry(key).or_default().add(Sold { name, counted, sales, returns, vat });
         }
@@ -121,17 +128,36 @@ pub(crate) async fn summed(
     Ok(if by == "group" { grouped(database, all).await? } else { all })
 }
 
-/// The days of trade whose sums for the chain are current, and the others.
-async fn days(database: &DatabaseConnection, arguments: &Arguments) -> Result<(Vec<NaiveDate>, Vec<NaiveDate>), DbErr> {
-    let stamp = "COALESCE(SUM(receipts) = (SELECT receipts FROM sales_chain_day c WHERE c.business_day = sales_store.business_day), FALSE)";
-    let mut select = Query::select();
-    select.column("business_day").expr(Expr::cust(stamp)).from("sales_store").cond_where(within(arguments));
-    let (mut chained, mut others) = (Vec::new(), Vec::new());
-    for row in database.query_all(select.group_by_col("business_day")).await? {
-        let (day, is_current): (NaiveDate, bool) = row.try_get_many_by_index()?;
-        if is_current { &mut chained } else { &mut others }.push(day);
+#[derive(Default)]
+pub(crate) struct Days {
+    /// Those that are read from the chain's sums.
+    chained: Vec<NaiveDate>,
+    others: Vec<NaiveDate>,
+    /// Receipts that have arrived since these sums were made.
+    pub(crate) left_out: i64,
+}
+
+/// Empty unless the report is of the whole chain.
+pub(crate) async fn days(database: &DatabaseConnection, arguments: &Arguments, by: &str) -> Result<Days, DbErr> {
+    let mut days = Days::default();
+    if arguments.store.is_some() || !arguments.allowed.is_all() {
+        return Ok(days);
     }
-    Ok((chained, others))
+    let counts = "CAST(SUM(receipts) AS BIGINT), (SELECT receipts FROM sales_chain_day c WHERE c.business_day = sales_store.business_day)";
+    let mut select = Query::select();
+    select.column("business_day").expr(Expr::cust(counts)).from("sales_store").cond_where(within(arguments));
+    let may_lag = arguments.may_lag && matches!(by, "product" | "group");
+    for row in database.query_all(select.group_by_col("business_day")).await? {
+        let (day, count, stamp): (NaiveDate, i64, Option<i64>) = row.try_get_many_by_index()?;
+        match stamp.filter(|stamp| *stamp == count || (may_lag && *stamp >= LARGE_DAY_RECEIPTS)) {
+            Some(stamp) => {
+                days.chained.push(day);
+                days.left_out += count - stamp;
+            }
+            None => days.others.push(day),
+        }
+    }
+    Ok(days)
 }
 
 /// By the group that each item has in the catalogue now; the key is empty for an item without one.

@@ -4,13 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{Datelike, NaiveDate};
 use futures_util::future::BoxFuture;
-use migrations::entity::sales_hour::{Column, Entity};
-use sea_orm::sea_query::Expr;
-use sea_orm::{DatabaseConnection, EntityTrait, QueryFilter, QuerySelect};
+use sea_orm::DatabaseConnection;
 use web::report::{Rows, Table};
 
 use super::compare::average;
-use super::rows::within;
+use super::sums::summed;
 use super::{Arguments, Report, ReportError};
 
 pub const WEEKDAYS: Report = Report { name: "weekdays", by: &[], takes: &[], run };
@@ -19,11 +17,10 @@ const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
     Box::pin(async move {
-        let query = Entity::find().select_only().columns([Column::BusinessDay, Column::Hour]);
-        let query =
-            query.column_as(Expr::cust("CAST(SUM(sales - returns) AS BIGINT)"), "net").filter(within(arguments));
-        let found: Vec<(NaiveDate, i64, i64)> =
-            query.group_by(Column::BusinessDay).group_by(Column::Hour).into_tuple().all(database).await?;
+        let found = summed(database, arguments, "day_hour", false).await?.into_iter().filter_map(|(key, sold)| {
+            let (day, hour) = key.split_once('/')?;
+            Some((day.parse::<NaiveDate>().ok()?, hour.parse::<i64>().ok()?, sold.sales - sold.returns))
+        });
         let (mut hours, mut days) = (BTreeMap::<i64, [i64; 7]>::new(), <[BTreeSet<NaiveDate>; 7]>::default());
         for (day, hour, net) in found {
             let weekday = day.weekday().num_days_from_monday() as usize;

@@ -73,22 +73,27 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         }
     }
     expect![[r#"
-        GET /
-        GET /live/overview
+        GET /today
         GET /sales
         GET /sales/export
         GET /reports
         GET /reports/{name}
         GET /reports/{name}/export
         GET /api/v1/reports/{name}
+        GET /
+        GET /live/overview
         GET /stores
         GET /live/stores
         GET /incidents
         GET /receipts
         GET /receipts/{store}/{till}/{sequence}
+        POST /receipts/{store}/{till}/{sequence}
+        GET /api/v1/receipts/{store}/{till}/{sequence}
+        POST /api/v1/receipts/{store}/{till}/{sequence}/mail
         GET /catalogue/export
         GET /catalogue
         GET /catalogue/items/{code:.+}
+        POST /tills/people/undo
         GET /tills/people
         GET /tills/people/person
         POST /tills/people/person
@@ -126,6 +131,35 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /stock/offline.js
         GET /stock/lines.js
         GET /stock/scan.css
+        GET /saved-reports
+        POST /saved-reports
+        GET /nodes
+        GET /live/nodes
+        GET /nodes/node
+        POST /nodes/node
+        GET /nodes/journal
+        GET /nodes/trace
+        GET /nodes/sales
+        GET /alarms
+        POST /alarms
+        GET /events
+        GET /api/v1/nodes
+        GET /api/v1/alarms
+        GET /api/v1/events
+        GET /changes
+        GET /changes/entry
+        GET /api/v1/changes
+        GET /users
+        POST /users
+        GET /users/user
+        POST /users/user
+        POST /users/undo
+        GET /users/roles
+        GET /users/tokens
+        POST /users/tokens
+        GET /me
+        POST /me
+        GET /interface
     "#]]
     .assert_eq(&open);
     let (_, page) = answer(office.browser.get(office.node.pages_url() + "/catalogue").bearer_auth(NORTH_TOKEN)).await;
