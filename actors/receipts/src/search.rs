@@ -201,7 +201,8 @@ pub(crate) async fn search(db: &DatabaseConnection, wanted: &Wanted, start: Posi
             Some(before_ms) => Some(Position { day, before_ms }),
             None => last_day(db, wanted, day.pred_opt()).await?,
         };
-        if found.receipts.len() >= FOUND_ENOUGH {
+        // In a large chain, the first few at once are better than a full page after a second.
+        if found.receipts.len() >= if searched < *WINDOWS.end() { FOUND_ENOUGH } else { 1 } {
             break;
         }
     }

@@ -25,7 +25,7 @@ const RECEIPTS: u64 = 100;
 const DAYS: u64 = 10;
 
 pub(crate) async fn office(folder: &Path) -> HqNode {
-    let settings = serde_json::json!({ "data": folder, "listen": "127.0.0.1:0", "database": scratch::address(folder, "hq").await,
+    let settings = serde_json::json!({ "data": folder, "listen": "127.0.0.1:0", "database": scratch::address(folder, "hq.sqlite").await,
         "machines": [{ "machine": "bench", "token": TOKEN, "role": "hq_admin" }] });
     HqNode::start(serde_json::from_value(settings).expect("settings")).await.expect("it starts")
 }
@@ -53,9 +53,24 @@ pub(crate) async fn measure(table: &mut Table, hq: &HqNode, what: &str, path: &s
     );
 }
 
+/// Every store and till has reported once and is away now, which is the most that the pages of nodes have to say.
+async fn hear_nodes(folder: &Path) {
+    let database = scratch::open::<migrations::ServerMigrator>(folder, "hq.sqlite").await;
+    let transaction = database.begin().await.expect("a transaction");
+    for (store, till) in (0..STORES).flat_map(|store| (0..=TILLS).map(move |till| (store, till))) {
+        let node = if till == 0 { format!("S{store}") } else { format!("S{store}/{till}") };
+        let report = messages::codec::to_body(&fleet::wire::Report { node: node.clone(), ..Default::default() });
+        let values = [node.into(), chrono::Utc::now().timestamp_millis().into(), report.into()];
+        migrations::run(&transaction, "INSERT INTO node_report VALUES ($1, $2, $3)", values).await.expect("a row");
+    }
+    transaction.commit().await.expect("it is committed");
+    database.close().await.expect("it closes");
+}
+
 pub(crate) async fn receipts(table: &mut Table) {
     let (folder, start) =
         (tempfile::tempdir().expect("a folder"), DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time"));
+    hear_nodes(folder.path()).await;
     let hq = office(folder.path()).await;
     let books = Books::on(hq.database().clone(), start, (0..5_000).map(|item| format!("{item:05}"))).await;
     for (day, store) in (0..DAYS).flat_map(|day| (0..STORES).map(move |store| (day, store))) {
@@ -103,11 +118,7 @@ pub(crate) async fn receipts(table: &mut Table) {
         ("stores and tills", "/stores".to_owned(), &tills),
         ("nodes", "/nodes".to_owned(), &tills),
         ("alarms", "/alarms".to_owned(), &tills),
-        (
-            "changes, searched for a word that none has",
-            "/changes?text=nothing".to_owned(),
-            &"SELECT COUNT(*) FROM change_log".to_owned(),
-        ),
+        ("changes, searched", "/changes?text=nothing".to_owned(), &"SELECT COUNT(*) FROM change_log".to_owned()),
         ("a store's day", "/today?store=S500&day=2026-03-09".to_owned(), &by("code", "sales_item", one)),
         ("the chain's day", "/today?day=2026-03-11".to_owned(), &sums("hour", "sales_hour")),
         ("a store's ten days by item", format!("/sales?{all}&by=product&store=S500"), &by("code", "sales_item", one)),

@@ -111,7 +111,8 @@ pub(crate) async fn summed(
                 if is_named { "MAX(name)" } else { "''" },
                 sums(["counted", "sales", "returns", "vat"])
             );
-            parts[0].3 = on(others);
+            parts.retain(|_| !others.is_empty());
+            parts.iter_mut().for_each(|part| part.3 = on(others.clone()));
             parts.push(("sales_chain", columns, "key", on(chained).add(Expr::col("summed_by").eq(of))));
         }
     }
