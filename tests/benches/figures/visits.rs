@@ -16,7 +16,8 @@ use crate::ledger;
 use crate::table::{Table, Times, ms};
 
 const VISITS: usize = 15;
-const MEASURED_FOR: Duration = Duration::from_secs(10);
+/// Some bare queries take many seconds each.
+const BARE_FOR: Duration = Duration::from_secs(2);
 const TOKEN: &str = "the-token-of-the-benches";
 const STORES: u64 = 1_000;
 const TILLS: u32 = 5;
@@ -33,13 +34,15 @@ pub(crate) async fn office(folder: &Path) -> HqNode {
 pub(crate) async fn measure(table: &mut Table, hq: &HqNode, what: &str, path: &str, bare: &str) {
     let (client, reader, mut page, mut query) =
         (reqwest::Client::new(), &hq.database().reader, Times::default(), Times::default());
-    let first = Instant::now();
-    for _ in (0..VISITS).take_while(|_| first.elapsed() < MEASURED_FOR) {
+    for _ in 0..VISITS {
         let began = Instant::now();
         let answer =
             client.get(format!("{}{path}", hq.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
         assert!(answer.error_for_status().expect("a page").bytes().await.expect("its body").len() > 1_000);
         page.add(began.elapsed());
+    }
+    let first = Instant::now();
+    for _ in (0..VISITS).take_while(|_| first.elapsed() < BARE_FOR) {
         let began = Instant::now();
         assert!(!reader.query_all_raw(sql(reader, bare, [])).await.expect(bare).is_empty());
         query.add(began.elapsed());

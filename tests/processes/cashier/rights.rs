@@ -57,7 +57,7 @@ pub(super) async fn a_locked_till_keeps_its_receipt(desk: &mut Desk) {
     desk.scan(BREAD, "1 Bread 1 45.50 45.50").await;
     desk.till.press(CTRL_L).await;
     desk.till.shows("The till is locked").await;
-    desk.till.shows("Anna Ivanova locked the till").await;
+    desk.till.shows("Anna Ivanova's till was locked").await;
     desk.till.shows(" LOCKED ").await;
     // Nothing can be sold meanwhile, not even with a scanner.
     desk.till.press(&format!("{MILK}\r{MILK}\r")).await;

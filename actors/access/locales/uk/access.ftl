@@ -1,5 +1,5 @@
 ## Menu and tabs
-menu-changes = Зміни
+menu-changes = Історія змін
 menu-users = Користувачі
 tab-roles = Ролі
 tab-tokens = Токени

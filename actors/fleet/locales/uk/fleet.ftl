@@ -1,7 +1,7 @@
 ## Menu, tabs and links
 menu-nodes = Вузли
 menu-alarms = Тривоги
-tab-events = Події
+tab-events = Події вузлів
 tab-trace = Шлях чека
 tab-deliveries = Пошта й вебхуки
 head-office = Центральний офіс
