@@ -301,9 +301,9 @@ fn a_report_that_does_not_exist() {
         "hq-node",
         &["report", "sales", "--by", "colour", "--data", "hq"],
         &expect![[r#"
-        exit 1
-        hq-node: report "sales" cannot be made by "colour": choose one of day, store, till, product, hour, tender, vat
-    "#]],
+            exit 1
+            hq-node: report "sales" cannot be made by "colour": choose one of day, store, till, product, hour, tender, vat, group, cashier
+        "#]],
     );
 }
 
