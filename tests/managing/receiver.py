@@ -1,10 +1,15 @@
-"""A mail server and a webhook endpoint. Prints a line of JSON for each delivery; the first call is answered with 503."""
+"""A mail server and a webhook endpoint. Prints a line of JSON for each delivery.
+
+The first call is answered with 503, and its first repetition not at all.
+"""
 
 import email
 import email.policy
 import json
 import sys
-from http.server import BaseHTTPRequestHandler, HTTPServer
+import threading
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from aiosmtpd.controller import Controller
 from standardwebhooks.webhooks import Webhook
@@ -26,13 +31,18 @@ class Inbox:
 
 
 class Endpoint(BaseHTTPRequestHandler):
-    calls = 0
+    calls, lock = [], threading.Lock()
 
     def do_POST(self):
         event = Webhook(secret).verify(self.rfile.read(int(self.headers["content-length"])), dict(self.headers))
-        Endpoint.calls += 1
-        status = 503 if Endpoint.calls == 1 else 204
-        tell(id=self.headers["webhook-id"], status=status, event=event)
+        with self.lock:
+            self.calls.append(self.headers["webhook-id"])
+            is_first = self.calls[-1] == self.calls[0]
+            status = {1: 503, 2: None}.get(self.calls.count(self.calls[0]), 204) if is_first else 204
+            tell(id=self.calls[-1], status=status, event=event)
+        if status is None:
+            time.sleep(600)
+            return
         self.send_response(status)
         self.end_headers()
 
@@ -41,4 +51,4 @@ class Endpoint(BaseHTTPRequestHandler):
 
 
 Controller(Inbox(), hostname="127.0.0.1", port=mail_port, ready_timeout=30).start()
-HTTPServer(("127.0.0.1", hook_port), Endpoint).serve_forever()
+ThreadingHTTPServer(("127.0.0.1", hook_port), Endpoint).serve_forever()

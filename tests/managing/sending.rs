@@ -9,7 +9,7 @@ use program::settings::Sections;
 use serde_json::{Value, json};
 use web::rights::Role;
 
-use super::{TWO_MONDAYS, between, park_a_document, shows, user};
+use super::{TWO_MONDAYS, between, office, park_a_document, shows, user};
 use crate::catering::cafe::until;
 use crate::processes::program::{Program, free_port};
 use crate::promoting::shop::Shop;
@@ -70,7 +70,11 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
         shop.run(TWO_MONDAYS).await;
         let admin = shop.visitor("admin").await;
         shows(&admin, "/deliveries?only=failed", "503").await;
+        got("\"status\":null").await;
         shop.chain().crash_hq().await.expect("it starts again");
+        // The sender died with the call in its hands, which is therefore due again in a minute.
+        let a_minute_later = "UPDATE delivery SET due_ms = due_ms - 60000 WHERE due_ms IS NOT NULL";
+        assert!(migrations::run(&office(&mut shop).writer, a_minute_later, []).await.expect("it is changed") > 0);
         let admin = shop.visitor("admin").await;
 
         // The refused call comes again under its id. S2's receipt is not for this endpoint.
