@@ -2,6 +2,7 @@
 
 mod interface;
 mod nodes;
+mod paging;
 mod people;
 mod reports;
 mod sending;

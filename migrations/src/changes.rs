@@ -41,6 +41,14 @@ impl Change {
         let fields = names.filter(|name| before[name] != after[name]).map(field).collect();
         Change { area, subject: subject.to_owned(), name, store: String::new(), action, fields }
     }
+
+    /// The same for a record with a list `stores`. The change is a store's if that was its only one, before and after.
+    pub fn among_stores(area: &'static str, subject: &str, before: &Value, after: &Value) -> Change {
+        let mut lists = [before, after].into_iter().filter(|it| !it.is_null()).map(|it| &it["stores"]);
+        let only = lists.next().filter(|first| first[1].is_null() && lists.all(|other| other == *first));
+        let store = only.and_then(|only| only[0].as_str()).unwrap_or_default().to_owned();
+        Change { store, ..Change::between(area, subject, before, after) }
+    }
 }
 
 /// A change in which nothing differs is left out. `who` is empty for a command or a partner's file.

@@ -107,6 +107,19 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
         let text = got("buyer@example.com").await["text"].to_string();
         assert!(text.contains("Milk") && text.contains("170,00"), "{text}");
 
+        let analyst = user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
+        let refused = analyst.post("/receipts/S1/1/2", &[("do", "mail"), ("to", "x@example.com")]).await;
+        assert!(refused.expect_err("no right").contains("mail receipts"));
+        let writer = office(&mut shop).writer;
+        let unsent = "WITH RECURSIVE mails(nth) AS (SELECT 1 UNION ALL SELECT nth + 1 FROM mails WHERE nth < 10000) \
+                      INSERT INTO delivery SELECT 'z' || nth, 0, 'mail', '', '', $1, 0, $2, '' FROM mails";
+        migrations::run(&writer, unsent, [vec![0_u8].into(), i64::MAX.into()]).await.expect("they are queued");
+        let one_more =
+            admin.ask(reqwest::Method::POST, "/api/v1/receipts/S1/1/2/mail").json(&json!({ "to": "x@example.com" }));
+        let answer = one_more.send().await.expect("an answer");
+        assert_eq!(answer.status(), 503);
+        assert!(answer.text().await.expect("a text").contains("Too much mail"));
+
         let own = user(&mut shop, "own", Role::StoreAdmin, &["S2"]).await;
         let save = async |kept: &str, to: &str| {
             let fields = [

@@ -96,7 +96,7 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
 const ALLOW: [Step; 3] =
     [Click("nav a[href='/accounts']"), Click("details:has([value=allow]) summary"), Click("[value=allow]")];
 
-async fn sign_in(browser: &Browser, at: &str, name: &str) {
+pub(super) async fn sign_in(browser: &Browser, at: &str, name: &str) {
     browser.go(&format!("{at}/sign-in")).await;
     browser.key_in("[name=name]", name).await;
     browser.key_in("[name=password]", &format!("{PASSWORD}{ENTER}")).await;

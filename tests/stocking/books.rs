@@ -5,7 +5,7 @@ use std::path::Path;
 
 use backoffice::ledger::TradeLedger;
 use chrono::{DateTime, FixedOffset};
-use domain::ids::ItemCode;
+use domain::ids::{ItemCode, StoreId, TillId};
 use domain::item::Item;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -16,6 +16,7 @@ use link::apply::{Apply, Outcome, Peer, PeerRole};
 use link::document::{BATCH_DOCUMENTS_MAX, Origin, Received};
 use messages::codec::to_body;
 use messages::v1::catalogue::ITEMS;
+use messages::v1::document::Document as Sent;
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
 use migrations::{ServerMigrator, scratch, sql};
@@ -103,17 +104,22 @@ impl Books {
 
     /// Applies receipts as the link does, which also counts each till's documents.
     pub(crate) async fn take(&self, receipts: &[Receipt]) {
-        for batch in receipts.chunks(BATCH_DOCUMENTS_MAX) {
+        let closed = |it: &Receipt| (it.uid.0, it.store.clone(), it.till, Sent::ReceiptClosed(Box::new(it.clone())));
+        self.apply(&Vec::from_iter(receipts.iter().map(closed))).await;
+    }
+
+    /// The same for any documents, each with its id and origin.
+    pub(crate) async fn apply(&self, documents: &[(uuid::Uuid, StoreId, TillId, Sent)]) {
+        for batch in documents.chunks(BATCH_DOCUMENTS_MAX) {
             let (transaction, mut received) = (self.database.begin().await.expect("a transaction"), Vec::new());
-            for receipt in batch {
+            for (id, store, till, document) in batch {
                 let count = "INSERT INTO origin_head (store, till, sequence, chain) VALUES ($1, $2, 1, $3) \
                              ON CONFLICT (store, till) DO UPDATE SET sequence = origin_head.sequence + 1";
-                let values = [receipt.store.as_str().into(), i64::from(receipt.till.0).into(), vec![0_u8; 16].into()];
+                let values = [store.as_str().into(), i64::from(till.0).into(), vec![0_u8; 16].into()];
                 transaction.execute_raw(sql(&transaction, count, values)).await.expect("counted");
-                let origin = Origin { store: receipt.store.clone(), till: receipt.till, sequence: 1, chain: [0; 16] };
-                let document = messages::v1::document::Document::ReceiptClosed(Box::new(receipt.clone()));
+                let origin = Origin { store: store.clone(), till: *till, sequence: 1, chain: [0; 16] };
                 let (type_id, body) = (document.type_id(), document.to_body());
-                received.push(Received { id: receipt.uid.0, type_id, schema: 1, origin, created_ms: 0, body });
+                received.push(Received { id: *id, type_id, schema: 1, origin, created_ms: 0, body });
             }
             let peer = Peer { name: "S1".to_owned(), role: PeerRole::Store };
             let outcomes = TradeLedger::new(false).apply(&transaction, &peer, &received).await.expect("applied");

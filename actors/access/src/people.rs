@@ -40,10 +40,7 @@ pub(crate) async fn log(
     name: &str,
     [before, after]: [Value; 2],
 ) -> Result<(), DbErr> {
-    let mut stores = [&before, &after].into_iter().filter(|it| !it.is_null()).map(|it| &it["stores"]);
-    let first = stores.next().filter(|first| first[1].is_null() && stores.all(|other| other == *first));
-    let store = first.and_then(|first| first[0].as_str()).unwrap_or_default().to_owned();
-    let change = Change { store, ..Change::between(area, name, &before, &after) };
+    let change = Change::among_stores(area, name, &before, &after);
     changes::write(transaction, who, Clock::system().now_ms(), [change]).await
 }
 

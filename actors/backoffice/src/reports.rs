@@ -7,6 +7,7 @@ pub mod cashiers;
 pub mod compare;
 pub mod four_way;
 pub(crate) mod gaps;
+pub mod paging;
 pub mod reconcile;
 pub mod returns;
 mod rows;
@@ -35,6 +36,10 @@ pub struct Arguments {
     pub allowed: Stores,
     /// For a page: a large chain's sales by item or group may leave out the last minutes. Files are always complete.
     pub may_lag: bool,
+    /// The database is of an earlier version, and lacks the newer tables of sums.
+    pub is_before_upgrade: bool,
+    /// Narrows the period to one page; see [`paging::narrow`].
+    pub part: paging::Part,
     /// Report-specific parameters; see [`Report::takes`].
     pub more: BTreeMap<String, String>,
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use chrono::{NaiveDate, Timelike};
 use domain::receipt::ReceiptKind;
 use domain::receipt::account::MovementKind;
-use domain::receipt::off::{self, OffBy};
+use domain::receipt::off::OffBy;
 use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
 use domain::word::word_of;
@@ -89,7 +89,7 @@ pub(crate) fn rate_of_number(number: i64) -> VatRate {
 }
 
 fn by_hand(line: &ReceiptLine) -> i64 {
-    let parts = if line.off.is_empty() { &off::parts_of(line.discount, line.points) } else { &line.off };
+    let parts = line.discount_parts();
     parts.iter().filter(|part| part.by == OffBy::Hand).map(|part| part.amount.minor()).sum()
 }
 

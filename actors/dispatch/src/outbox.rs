@@ -20,6 +20,8 @@ pub(crate) const MAIL: &str = "mail";
 const KEPT_MS: i64 = 7 * 86_400_000;
 /// RFC 5321.
 const ADDRESS_BYTES_MAX: usize = 254;
+/// With this many mails unsent, no more are taken from people and programs. Alarms and reports still are.
+const WAITING_MAX: i64 = 10_000;
 /// Of one mail; its subject counts all.
 const ALARMS_LISTED_MAX: usize = 200;
 
@@ -93,6 +95,12 @@ impl Outbox {
         let words = Words::new(&TEXTS, language);
         let mail = self.mail(&address(&words, to)?, subject, text, None);
         let mail = mail.ok_or_else(|| Refusal::against_rules(words.say("no-mail")))?;
+        let waiting = "SELECT COUNT(*) FROM delivery WHERE channel = $1 AND due_ms IS NOT NULL";
+        let waiting: Vec<i64> =
+            migrations::rows(&self.database.reader, waiting, [MAIL.into()]).await.map_err(Refusal::failed)?;
+        if waiting.iter().any(|count| *count >= WAITING_MAX) {
+            return Err(Refusal::busy(words.say("mail-queue-full")));
+        }
         self.database.writer.execute_raw(mail).await.map(drop).map_err(Refusal::failed)
     }
 

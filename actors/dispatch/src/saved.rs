@@ -133,7 +133,7 @@ pub(crate) struct Saved {
     pub(crate) clock: Clock,
 }
 
-/// Whoever watches the folder never sees half a file.
+/// A program that watches the folder never sees half a file.
 fn keep(folder: &Path, name: &str, bytes: &[u8]) -> std::io::Result<()> {
     std::fs::create_dir_all(folder)?;
     let unfinished = folder.join(".unfinished");

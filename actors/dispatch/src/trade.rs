@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures_util::future::BoxFuture;
 use link::apply::{Apply, Outcome, Peer};
 use link::document::Received;
-use messages::v1::document::Document;
+use messages::v1::document::{Document, RECEIPT_CLOSED, SHIFT_CLOSED};
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
 use serde_json::json;
 
@@ -35,9 +35,12 @@ impl Apply for Watching {
         Box::pin(async move {
             let outcomes = self.next.apply(transaction, from, batch).await?;
             for (received, outcome) in batch.iter().zip(&outcomes) {
-                let (event, data) = match (outcome, Document::from_body(received.type_id, &received.body)) {
-                    (Outcome::Applied, Ok(Document::ReceiptClosed(receipt))) => (RECEIPT, json!(receipt)),
-                    (Outcome::Applied, Ok(Document::ShiftClosed(shift))) => (SHIFT, json!(shift)),
+                if *outcome != Outcome::Applied || ![RECEIPT_CLOSED, SHIFT_CLOSED].contains(&received.type_id) {
+                    continue;
+                }
+                let (event, data) = match Document::from_body(received.type_id, &received.body) {
+                    Ok(Document::ReceiptClosed(receipt)) => (RECEIPT, json!(receipt)),
+                    Ok(Document::ShiftClosed(shift)) => (SHIFT, json!(shift)),
                     _ => continue,
                 };
                 for call in self.outbox.calls(event, received.origin.store.as_str(), &data) {

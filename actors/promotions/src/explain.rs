@@ -115,15 +115,10 @@ pub(crate) fn of_receipt(words: &Words, receipt: Receipt) -> Table {
 pub(crate) async fn find(reader: &DatabaseConnection, text: &str) -> Result<Option<Receipt>, DbErr> {
     use migrations::entity::receipt::{Column, Entity};
     let numbered = || {
-        let (store, rest) = text.trim().rsplit_once('/').filter(|_| !text.contains('\0'))?;
-        let (till, sequence) = rest.split_once('-')?;
-        let (till, sequence) = (till.parse::<i64>().ok()?, sequence.parse::<i64>().ok()?);
-        Some(
-            Entity::find()
-                .filter(Column::Store.eq(store))
-                .filter(Column::Till.eq(till))
-                .filter(Column::Sequence.eq(sequence)),
-        )
+        let (store, till, sequence) = messages::v1::receipt::parse_number(text)?;
+        let of_till =
+            Entity::find().filter(Column::Store.eq(store.as_str())).filter(Column::Till.eq(i64::from(till.0)));
+        Some(of_till.filter(Column::Sequence.eq(sequence.cast_signed())))
     };
     let by_uid = text.trim().parse::<uuid::Uuid>().ok().map(|uid| Entity::find().filter(Column::Uid.eq(uid)));
     let Some(query) = by_uid.or_else(numbered) else { return Ok(None) };

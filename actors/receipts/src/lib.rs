@@ -58,13 +58,13 @@ pub fn grow(host: &mut Host, print: Print, mail: Option<Mail>) -> Grown {
 }
 
 fn routes() -> Vec<Guarded> {
-    let right = Some(Right::ViewSales);
+    let (right, to_mail) = (Some(Right::ViewSales), Some(Right::MailReceipts));
     vec![
         get(PATH, right, |route| route.to(list::page)).for_stores(),
         get("/receipts/{store}/{till}/{sequence}", right, |route| route.to(view::page)).for_stores(),
-        post("/receipts/{store}/{till}/{sequence}", right, |route| route.to(view::mail)).for_stores(),
+        post("/receipts/{store}/{till}/{sequence}", to_mail, |route| route.to(view::mail)).for_stores(),
         get("/api/v1/receipts/{store}/{till}/{sequence}", right, |route| route.to(api::receipt)).for_stores(),
-        post("/api/v1/receipts/{store}/{till}/{sequence}/mail", right, |route| route.to(api::mail)).for_stores(),
+        post("/api/v1/receipts/{store}/{till}/{sequence}/mail", to_mail, |route| route.to(api::mail)).for_stores(),
     ]
 }
 

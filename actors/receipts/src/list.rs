@@ -11,7 +11,7 @@ use domain::validation::Mistake;
 use domain::{mistake, require};
 use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
-use messages::v1::receipt::Receipt;
+use messages::v1::receipt::{Receipt, parse_number};
 use migrations::entity::receipt::{Column, Entity};
 use migrations::entity::till_state;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
@@ -23,7 +23,7 @@ use web::refusal::Refusal;
 use web::report::{Rows, Table, export};
 use web::sheet::{Section, Sheet, Told, seen_at};
 
-use crate::search::{Found, Goods, KINDS, Position, Wanted, search};
+use crate::search::{FILE_BUDGET, Found, Goods, KINDS, PAGE_BUDGET, Position, Wanted, search};
 use crate::{PATH, Reader, Staff, address, label, number};
 
 /// Without a first day.
@@ -103,15 +103,10 @@ async fn complete(page: &Reader, query: &Filled, wanted: &mut Wanted) -> Result<
 
 /// The address of the receipt with this number or uid, if the visitor may see it.
 async fn by_number(page: &Reader, asked: &str) -> Result<Option<String>, DbErr> {
-    let numbered = asked.split_once('/').and_then(|(store, rest)| {
-        let (till, sequence) = rest.split_once(['-', '/'])?;
-        let [till, sequence] = [till, sequence].map(|part| part.trim().parse::<i64>().ok());
-        Some(
-            Entity::find()
-                .filter(Column::Store.eq(store.trim()))
-                .filter(Column::Till.eq(till?))
-                .filter(Column::Sequence.eq(sequence?)),
-        )
+    let numbered = parse_number(asked).map(|(store, till, sequence)| {
+        let of_till =
+            Entity::find().filter(Column::Store.eq(store.as_str())).filter(Column::Till.eq(i64::from(till.0)));
+        of_till.filter(Column::Sequence.eq(sequence.cast_signed()))
     });
     let by_uid = || asked.parse::<uuid::Uuid>().ok().map(|uid| Entity::find().filter(Column::Uid.eq(uid)));
     let Some(query) = numbered.or_else(by_uid) else { return Ok(None) };
@@ -184,7 +179,9 @@ pub(crate) async fn page(page: Reader, Query(mut query): Query<Filled>) -> Resul
     let sheet = match wanted {
         Ok((mut wanted, start)) => {
             complete(&page, &query, &mut wanted).await.map_err(Refusal::failed)?;
-            let Found { receipts, next } = search(&page.reader, &wanted, start).await.map_err(Refusal::failed)?;
+            let budget = if format.is_empty() { PAGE_BUDGET } else { FILE_BUDGET };
+            let Found { receipts, next } =
+                search(&page.reader, &wanted, start, budget).await.map_err(Refusal::failed)?;
             let table = table(&page, &receipts).await.map_err(Refusal::failed)?;
             if !format.is_empty() {
                 return export::answer_beside("receipts", format.to_owned(), table).await;
@@ -198,7 +195,7 @@ pub(crate) async fn page(page: Reader, Query(mut query): Query<Filled>) -> Resul
                     .filter(|(name, value)| !value.is_empty() && !["day", "before"].contains(&name.as_str()));
                 let kept: String = kept.map(|(name, value)| format!("&{}={}", escaped(name), escaped(value))).collect();
                 found.note = words.with("searched-until", [("day", words.day(day).into())]);
-                found.links.push((words.say("search-on"), format!("{PATH}?day={day}&before={before_ms}{kept}")));
+                found.next = Some((words.say("search-on"), format!("{PATH}?day={day}&before={before_ms}{kept}")));
             }
             Sheet { sections: vec![form, found], ..Sheet::default() }
         }

@@ -14,7 +14,7 @@ use messages::codec::from_body;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::entity::receipt::{Column, Entity};
 use migrations::entity::{sales_customer, sales_item};
-use sea_orm::sea_query::{Expr, SelectStatement};
+use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{
     ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
 };
@@ -23,9 +23,16 @@ use sea_orm::{
 const FOUND_ENOUGH: usize = 50;
 /// Receipts of a window. The first is small, since an open search is content with it.
 const WINDOWS: RangeInclusive<u64> = 60..=2_000;
-/// Of one request.
-const SEARCHED_MAX: u64 = 20_000;
-const WINDOWS_MAX: usize = 100;
+/// The work of one request, in receipts that are read.
+pub(crate) const PAGE_BUDGET: u64 = 3_000;
+/// A file has no link to go on by.
+pub(crate) const FILE_BUDGET: u64 = 20_000;
+/// The queries of a window take as long as reading this many receipts.
+const WINDOW_COST: u64 = 100;
+/// This many rows are ruled out by their columns in the time of reading one receipt.
+const SKIPPED_PER_READ: u64 = 4;
+/// Of a window, which is larger than asked only if receipts share a moment.
+const ROWS_MAX: u64 = 20_000;
 
 pub(crate) const KINDS: [&str; 7] = ["closed", "sale", "return", "cancelled", "parked", "with_voids", "with_discounts"];
 
@@ -80,8 +87,15 @@ impl Wanted {
     fn on(&self, day: NaiveDate) -> Condition {
         let is_summed = matches!(self.kind, "closed" | "sale" | "return");
         let sold = |code: &String| {
-            let rows = sales_item::Entity::find().select_only().column(sales_item::Column::Store);
-            rows.filter(sales_item::Column::BusinessDay.eq(day)).filter(sales_item::Column::Code.eq(code)).into_query()
+            use sales_item::Column::{BusinessDay, Code, Store};
+            // Given the stores, a database goes straight to the item's row of each.
+            let stores = Query::select()
+                .column("store")
+                .from("sales_store")
+                .and_where(sea_orm::ExprTrait::eq(Expr::col("business_day"), day))
+                .take();
+            let rows = sales_item::Entity::find().select_only().column(Store).filter(BusinessDay.eq(day));
+            rows.filter(Store.in_subquery(stores)).filter(Code.eq(code)).into_query()
         };
         let served = |number: &String| {
             let rows = sales_customer::Entity::find().select_only().column(sales_customer::Column::Store);
@@ -169,21 +183,28 @@ async fn last_day(db: &DatabaseConnection, wanted: &Wanted, day: Option<NaiveDat
     Ok(day.map(|day| Position { day, before_ms: i64::MAX }))
 }
 
-pub(crate) async fn search(db: &DatabaseConnection, wanted: &Wanted, start: Position) -> Result<Found, DbErr> {
+pub(crate) async fn search(
+    db: &DatabaseConnection,
+    wanted: &Wanted,
+    start: Position,
+    budget: u64,
+) -> Result<Found, DbErr> {
     let (mut found, mut window, mut searched) =
         (Found { receipts: Vec::new(), next: Some(start) }, *WINDOWS.start(), 0);
-    for _ in 0..WINDOWS_MAX {
-        let Some(Position { day, before_ms }) = found.next.filter(|_| searched < SEARCHED_MAX) else { break };
+    while let Some(Position { day, before_ms }) =
+        found.next.filter(|_| searched < budget && found.receipts.len() < FOUND_ENOUGH)
+    {
         let rows = Entity::find().select_only().filter(wanted.on(day)).filter(Column::AtMs.lt(before_ms));
         let moments = rows.clone().column(Column::AtMs).order_by_desc(Column::AtMs).limit(window);
         let moments: Vec<i64> = moments.into_tuple().all(db).await?;
         // Receipts of one moment are never parted, so that a position is exact.
         let first_ms = moments.last().copied().filter(|_| moments.len() as u64 == window);
         let rows = rows.columns([Column::AtMs, Column::Kind, Column::Body]).filter(wanted.columns());
-        let rows = rows.filter(Column::AtMs.gte(first_ms.unwrap_or(i64::MIN))).limit(SEARCHED_MAX);
+        let rows = rows.filter(Column::AtMs.gte(first_ms.unwrap_or(i64::MIN))).limit(ROWS_MAX);
         let mut rows: Vec<(i64, String, Vec<u8>)> =
             if moments.is_empty() { Vec::new() } else { rows.into_tuple().all(db).await? };
         rows.sort_by_key(|row| std::cmp::Reverse(row.0));
+        searched += WINDOW_COST + (rows.len() as u64).max(moments.len() as u64 / SKIPPED_PER_READ);
         let mut last_ms = before_ms;
         for (at_ms, kind, body) in rows.into_iter().filter(|row| wanted.may_be_in(&row.2)) {
             if found.receipts.len() >= FOUND_ENOUGH && at_ms < last_ms {
@@ -196,15 +217,11 @@ pub(crate) async fn search(db: &DatabaseConnection, wanted: &Wanted, start: Posi
                 found.receipts.push((kind, receipt));
             }
         }
-        (searched, window) = (searched + moments.len() as u64, (window * 6).min(*WINDOWS.end()));
+        window = (window * 6).min(budget.saturating_sub(searched)).clamp(*WINDOWS.start(), *WINDOWS.end());
         found.next = match first_ms {
             Some(before_ms) => Some(Position { day, before_ms }),
             None => last_day(db, wanted, day.pred_opt()).await?,
         };
-        // In a large chain, the first few at once are better than a full page after a second.
-        if found.receipts.len() >= if searched < *WINDOWS.end() { FOUND_ENOUGH } else { 1 } {
-            break;
-        }
     }
     Ok(found)
 }

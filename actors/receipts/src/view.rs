@@ -6,7 +6,7 @@ use actix_web::HttpResponse;
 use actix_web::web::{Form as Sent, Path, Query};
 use askama::Template;
 use domain::money::Money;
-use domain::receipt::off::{self, Off, OffBy};
+use domain::receipt::off::{Off, OffBy};
 use link::datasets::read::by_keys;
 use messages::codec::from_body;
 use messages::v1::receipt::{Receipt, ReceiptLine};
@@ -19,6 +19,7 @@ use web::address::{escaped, with_query};
 use web::forms::{Field, Filled, Form, Kind, button, text};
 use web::refusal::Refusal;
 use web::report::{Rows, Table};
+use web::rights::Right;
 use web::sheet::{Section, Sheet, Told, seen_at};
 use web::texts::Words;
 
@@ -129,8 +130,8 @@ async fn sections(page: &Reader, receipt: &Receipt, kind: &str, is_copy: bool) -
         slip.note = words.say("as-printed-note");
         slip.links.push((words.say("print-again"), format!("{here}?copy=yes")));
         let form = Form::post(words.say("mail-title"), &here, vec![button("mail", words.say("mail-send"))]);
-        slip.forms
-            .extend(page.mail.as_ref().map(|_| form.fields(vec![Field::new("to", words.say("mail-to"), Kind::Text)])));
+        let form = form.fields(vec![Field::new("to", words.say("mail-to"), Kind::Text)]);
+        slip.forms.extend((page.mail.is_some() && page.may(Right::MailReceipts)).then_some(form));
     }
     let mut about = Section::new(words.say("about"));
     (about.facts, about.links) = (facts(words, receipt, &staff), related(page, receipt).await?);
@@ -204,7 +205,7 @@ fn lines(words: &Words, receipt: &Receipt) -> Table {
         }
     };
     let reasons = |line: &ReceiptLine| {
-        let parts = if line.off.is_empty() { &off::parts_of(line.discount, line.points) } else { &line.off };
+        let parts = line.discount_parts();
         let said = |off| {
             if parts.len() == 1 { why(line, off) } else { format!("{} ({})", why(line, off), words.money(off.amount)) }
         };

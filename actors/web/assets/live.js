@@ -18,7 +18,7 @@ function take({ name, html, rows }) {
 function replace(name, html) {
   for (const part of document.querySelectorAll("[data-live]")) {
     if (part.dataset.live !== name || part.innerHTML === html) continue;
-    // Whoever is typing or tabbing in the part keeps it as it is until they leave. A click on a table does not count.
+    // A part is not replaced while somebody types or tabs in it. A click on a table does not count.
     const focused = [...part.querySelectorAll(".scroll")].indexOf(document.activeElement);
     if (focused < 0 && part.contains(document.activeElement)) continue;
     const scrolled = [...part.querySelectorAll(".scroll")].map((box) => box.scrollLeft);
@@ -74,3 +74,30 @@ for (const form of document.querySelectorAll("form[data-upload]")) {
     }
   });
 }
+
+// A server limits what it reads for one page. While a table is short, the pages behind its link rel="next" are appended.
+const ROWS_ENOUGH = 50;
+const PAGES_MAX = 500;
+const PAGE_DEADLINE_MS = 30000;
+
+async function appendNextPages() {
+  const sections = (page) => [...page.querySelectorAll("main section")];
+  const rowsOf = (section) => [...section.querySelectorAll("tbody tr:not(:has(.empty))")];
+  let section = document.querySelector("a[rel=next]")?.closest("section");
+  const place = sections(document).indexOf(section);
+  for (let pages = 0; section && pages < PAGES_MAX; pages++) {
+    const [next, rows] = [section.querySelector("a[rel=next]"), rowsOf(section)];
+    // A total would no longer be that of the rows above it.
+    if (!next || rows.length >= ROWS_ENOUGH || section.querySelector("tfoot")) break;
+    section.setAttribute("aria-busy", "true");
+    const answer = await fetch(next.href, { redirect: "error", signal: AbortSignal.timeout(PAGE_DEADLINE_MS) });
+    const fresh = sections(new DOMParser().parseFromString(await answer.text(), "text/html"))[place];
+    if (!answer.ok || !fresh || section.matches(":focus-within, :active")) break;
+    if (rows.length > 0) fresh.querySelector("tbody").replaceChildren(...rows, ...rowsOf(fresh));
+    section.replaceWith(fresh);
+    section = fresh;
+  }
+}
+
+// After a failure the link is still there.
+appendNextPages().catch(() => {}).finally(() => document.querySelector("[aria-busy]")?.removeAttribute("aria-busy"));

@@ -152,7 +152,7 @@ impl Doors {
             tracing::warn!(name = %name, from = %from, "wrong name or password");
             return Err(Refusal::wrong_password());
         };
-        // Whoever knows the password could guess codes from many addresses, so these tries count by name.
+        // With the password, one could guess codes from many addresses, so these tries count by name.
         let of_name = format!("code {name}");
         let wait = self.throttle.wait(&of_name);
         if !wait.is_zero() {

@@ -30,7 +30,7 @@ impl Ground for Interface {
     }
 }
 
-/// The document is open to everybody: it is the same for every installation.
+/// The document is open to everybody: it tells nothing of an installation but its version and features.
 pub fn pages() -> Pages {
     let routes = || {
         vec![
@@ -45,7 +45,11 @@ pub fn pages() -> Pages {
 ///
 /// # Panics
 /// If a description is not JSON. They are built in, so a test sees it.
-pub fn document(site: &Site) -> Value {
+pub fn document(site: &Site) -> &Value {
+    site.openapi.get_or_init(|| build(site))
+}
+
+fn build(site: &Site) -> Value {
     let parts: Vec<Value> =
         site.descriptions().map(|part| serde_json::from_str(part).expect("built-in JSON")).collect();
     let mut paths = json!({});
@@ -59,7 +63,7 @@ pub fn document(site: &Site) -> Value {
     let schemas: Map<_, _> = schemas.map(|(name, schema)| (name.clone(), schema.clone())).collect();
     json!({
         "openapi": "3.1.0",
-        "info": { "title": format!("OpenStore: {}", site.name), "version": env!("CARGO_PKG_VERSION") },
+        "info": { "title": "OpenStore", "version": env!("CARGO_PKG_VERSION") },
         "paths": paths,
         "components": { "schemas": schemas, "securitySchemes": { "token": { "type": "http", "scheme": "bearer" } } },
     })

@@ -60,6 +60,7 @@ impl Role {
                 Right::ViewStock,
                 Right::KeepStock,
                 Right::OperateTills,
+                Right::MailReceipts,
                 Right::ManageUsers,
                 Right::KeepOwnAccount,
             ],
@@ -229,6 +230,8 @@ rights! {
     ManageStock: "manage stock",
     /// Send orders to tills; acknowledge and silence alarms.
     OperateTills: "operate tills",
+    /// To any address, in the chain's name.
+    MailReceipts: "mail receipts",
     /// Only users and tokens whose rights and stores are among the visitor's own.
     ManageUsers: "manage users",
     /// Change one's own password and second factor.

@@ -35,6 +35,8 @@ pub struct Section {
     cut_at: Option<usize>,
     /// Labels and addresses.
     pub links: Vec<(String, String)>,
+    /// The label and address of the table's next page. A browser appends it by itself while the table is short.
+    pub next: Option<(String, String)>,
     pub forms: Vec<Form>,
 }
 

@@ -93,12 +93,19 @@ pub struct Site {
     pub clock: Clock,
     pub viewers: Viewers,
     features: Arc<[Pages]>,
+    pub(crate) openapi: Arc<std::sync::OnceLock<serde_json::Value>>,
 }
 
 impl Site {
     /// The menu has the lines of the features in their order.
     pub fn new(name: &str, clock: Clock, features: Vec<Pages>) -> Site {
-        Site { name: name.into(), clock, viewers: Viewers::default(), features: features.into() }
+        Site {
+            name: name.into(),
+            clock,
+            viewers: Viewers::default(),
+            features: features.into(),
+            openapi: Arc::default(),
+        }
     }
 
     /// What a feature's pages are drawn from, if the node has that feature.

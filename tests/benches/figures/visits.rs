@@ -5,11 +5,17 @@ use std::time::{Duration, Instant};
 
 use backoffice::summing::sum_chain;
 use chrono::{DateTime, TimeDelta};
-use domain::ids::{OperatorNumber, TillId};
+use domain::ids::{OperatorNumber, StoreId, TillId};
+use domain::money::Money;
+use domain::receipt::ReceiptKind;
+use domain::vat::VatRate;
 use hq_node::node::HqNode;
-use messages::v1::receipt::Receipt;
+use messages::v1::document::{Document, VatTotal};
+use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::{scratch, sql};
 use sea_orm::ConnectionTrait;
+use serde_json::json;
+use uuid::Uuid;
 
 use crate::books::Books;
 use crate::ledger;
@@ -56,6 +62,29 @@ pub(crate) async fn measure(table: &mut Table, hq: &HqNode, what: &str, path: &s
     );
 }
 
+/// Follows the links to next pages, as a browser does while it finds nothing.
+async fn all_pages(table: &mut Table, hq: &HqNode, what: &str, path: String, bare: &str) {
+    let (client, reader, mut next, mut pages) = (reqwest::Client::new(), &hq.database().reader, Some(path), 0);
+    let began = Instant::now();
+    while let Some(path) = next {
+        let answer =
+            client.get(format!("{}{path}", hq.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
+        let page = answer.error_for_status().expect("a page").text().await.expect("its body");
+        assert!(page.contains("class=\"empty\""), "{path} found something");
+        let link = page.split_once("rel=\"next\" href=\"").and_then(|(_, rest)| rest.split_once('"'));
+        (next, pages) = (link.map(|it| it.0.replace("&#38;", "&")), pages + 1);
+    }
+    let (took, began) = (ms(began.elapsed()), Instant::now());
+    reader.query_all_raw(sql(reader, bare, [])).await.expect(bare);
+    let bare = ms(began.elapsed());
+    table.row(
+        what,
+        format!("{took:.0} ms in {pages} pages"),
+        format!("fetching its receipts: {bare:.0} ms"),
+        took / bare,
+    );
+}
+
 /// Every store and till has reported once and is away now, which is the most that the pages of nodes have to say.
 async fn hear_nodes(folder: &Path) {
     let database = scratch::open::<migrations::ServerMigrator>(folder, "hq.sqlite").await;
@@ -70,6 +99,37 @@ async fn hear_nodes(folder: &Path) {
     database.close().await.expect("it closes");
 }
 
+/// The end of a till's shift, which agrees with its receipts, or only its beginning.
+fn shift(sold: &[Receipt], till: TillId, is_closed: bool) -> (Uuid, StoreId, TillId, Document) {
+    let own = Vec::from_iter(sold.iter().filter(|it| it.till == till));
+    let of = |kind| own.iter().filter(move |it| it.kind == kind);
+    let both = |part: &dyn Fn(&Receipt) -> Money| {
+        [ReceiptKind::Sale, ReceiptKind::Return].map(|kind| of(kind).map(|it| part(it)).sum::<Money>())
+    };
+    let ([sales, returns], first) = (both(&|it| it.total), own[0]);
+    let vat = [10, 22].map(VatRate::percent).map(|rate| {
+        let [sales, returns] = both(&|it| {
+            it.lines.iter().filter(|line| line.vat_rate == rate && !line.voided).map(|line| line.amount).sum()
+        });
+        let [sales_vat, returns_vat] =
+            both(&|it| it.vat.iter().filter(|sum| sum.rate == rate).map(|sum| sum.amount).sum());
+        VatTotal { rate, sales, returns, sales_vat, returns_vat }
+    });
+    let totals = json!({ "shift": first.shift, "business_day": first.business_day, "opened_at": first.at, "float": "0",
+        "cash_in": "0", "cash_out": "0", "cash_expected": sales - returns, "sales": sales, "returns": returns, "vat": vat,
+        "sales_count": of(ReceiptKind::Sale).count(), "returns_count": of(ReceiptKind::Return).count(), "cancelled": "0",
+        "cancelled_count": 0, "tenders": [{ "tender": "cash", "sales": sales, "returns": returns }] });
+    let fields = json!({ "store": first.store, "till": till, "at": first.at, "operator": first.operator, "float": "0",
+        "shift": first.shift, "business_day": first.business_day, "counted": sales - returns, "over_short": "0",
+        "totals": totals, "devices": { "fiscal": sales - returns, "strays": [], "terminals": [] } });
+    let document = if is_closed {
+        serde_json::from_value(fields).map(Document::ShiftClosed)
+    } else {
+        serde_json::from_value(fields).map(Document::ShiftOpened)
+    };
+    (Uuid::now_v7(), first.store.clone(), till, document.expect("a document"))
+}
+
 pub(crate) async fn receipts(table: &mut Table) {
     let (folder, start) =
         (tempfile::tempdir().expect("a folder"), DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time"));
@@ -81,16 +141,24 @@ pub(crate) async fn receipts(table: &mut Table) {
             let at = start + TimeDelta::seconds(i64::try_from(day * 86_400 + nth * 420 + store).expect("small"));
             let till = TillId(1 + u32::try_from(nth).expect("small") % TILLS);
             let sequence = 1 + (day * RECEIPTS + nth) / u64::from(TILLS);
-            Receipt {
+            let mut receipt = Receipt {
                 at,
                 business_day: at.date_naive(),
                 till,
+                shift: u32::try_from(1 + day).expect("small"),
                 sequence,
+                kind: if nth == 50 { ReceiptKind::Return } else { ReceiptKind::Sale },
                 operator: OperatorNumber(format!("{store}{till}")),
                 ..ledger::receipt(&format!("S{store}"), store * 7 + nth)
-            }
+            };
+            let voided =
+                nth.is_multiple_of(50).then(|| ReceiptLine { line: 11, voided: true, ..receipt.lines[0].clone() });
+            receipt.lines.extend(voided);
+            receipt
         };
-        books.take(&(0..RECEIPTS).map(sale).collect::<Vec<_>>()).await;
+        let sold = Vec::from_iter((0..RECEIPTS).map(sale));
+        books.take(&sold).await;
+        books.apply(&Vec::from_iter((1..=TILLS).map(|till| shift(&sold, TillId(till), day + 1 < DAYS)))).await;
     }
     // The last day is still going on, so its sums for the chain are outdated.
     sum_chain(hq.database(), &Default::default()).await.expect("the sums");
@@ -151,6 +219,32 @@ pub(crate) async fn receipts(table: &mut Table) {
         ("  by item", format!("/reports/compare?{days}&by=product"), &sums("code", "sales_item")),
     ] {
         measure(table, &hq, what, &path, bare).await;
+    }
+    for (report, of) in [
+        ("shifts", "shift"),
+        ("cash", "shift"),
+        ("returns", "receipt"),
+        ("voids", "voided_line"),
+        ("reconcile", "receipt"),
+        ("four_way", "shift"),
+    ] {
+        let bare = format!("SELECT * FROM {of} WHERE {day} LIMIT 500");
+        measure(
+            table,
+            &hq,
+            &format!("a page of {report}"),
+            &format!("/reports/{report}?{all}&after=2026-03-09/S500"),
+            &bare,
+        )
+        .await;
+    }
+    let open = "SELECT * FROM shift WHERE business_day = '2026-03-11' LIMIT 500";
+    measure(table, &hq, "  of open shifts", "/reports/shifts?from=2026-03-11&to=2026-03-11", open).await;
+    for (what, path) in [
+        ("a search through a day", format!("/receipts?{days}&item=nothing")),
+        ("a day's differences", format!("/reports/four_way?{days}&only=differences")),
+    ] {
+        all_pages(table, &hq, what, path, &format!("SELECT body FROM receipt WHERE {day}")).await;
     }
     table.note(format!(
         "{STORES} stores with {TILLS} tills each, {} receipts of ten lines a day, {DAYS} days",

@@ -27,7 +27,7 @@ pub struct Report {
     /// Filters that only some reports have, as kind=approved or without_receipt=yes.
     #[arg(value_name = "NAME=VALUE", value_parser = pair)]
     pub more: Vec<(String, String)>,
-    /// Group sales by day, store, till, product, hour, tender or vat.
+    /// Group sales by day, store, till, product, hour, tender, vat, group or cashier.
     #[arg(long)]
     pub by: Option<String>,
     #[arg(long, value_enum, default_value = "table")]
@@ -53,12 +53,14 @@ fn pair(text: &str) -> Result<(String, String), String> {
 pub(super) async fn run(command: Report) -> anyhow::Result<()> {
     let database = command.at.read_only().await?;
     let Report { by, from, to, store, .. } = command;
-    let arguments = Arguments { by, from, to, store, more: command.more.into_iter().collect(), ..Arguments::default() };
+    let upgraded = Database::require_upgraded::<ServerMigrator>(&database).await;
+    let (more, is_before_upgrade) = (command.more.into_iter().collect(), upgraded.is_err());
+    let arguments = Arguments { by, from, to, store, more, is_before_upgrade, ..Arguments::default() };
     let report = reports::find(&command.name)?;
     let table = report.run(&database, &arguments).await;
-    // Most reports can read a database that is not upgraded yet, so this is checked only after a failure.
+    // Most reports can read a database that is not upgraded yet, so that matters only after a failure.
     if matches!(table, Err(ReportError::Database(_))) {
-        Database::require_upgraded::<ServerMigrator>(&database).await.context("the database cannot be read")?;
+        upgraded.context("the database cannot be read")?;
     }
     let table = table?;
     let bytes = match command.format {

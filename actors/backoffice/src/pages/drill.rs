@@ -1,6 +1,6 @@
 //! Links from the rows of a report to the receipts that they sum up.
 
-use web::address::escaped;
+use web::address::{escaped, with_query};
 use web::report::Table as Made;
 use web::table::Table;
 
@@ -32,8 +32,7 @@ pub(super) fn receipts(arguments: &Arguments, mut pairs: Vec<(&str, String)>) ->
         let is_open = pairs.iter().all(|(known, _)| *known != name);
         pairs.extend(value.filter(|_| is_open).map(|value| (name, value)));
     }
-    let pairs: Vec<_> = pairs.iter().map(|(name, value)| format!("{name}={}", escaped(value))).collect();
-    format!("{RECEIPTS}?{}", pairs.join("&"))
+    with_query(RECEIPTS, pairs.iter().map(|(name, value)| (*name, value.as_str())))
 }
 
 /// In the report of cashiers these columns lead to their own receipts.

@@ -6,7 +6,7 @@ use actix_web::HttpResponse;
 use chrono::{NaiveDate, TimeDelta};
 use sea_orm::DatabaseConnection;
 use serde::Deserialize;
-use web::address::escaped;
+use web::address::with_query;
 use web::doors::Visitor;
 use web::page::Page;
 use web::refusal::Refusal;
@@ -15,7 +15,7 @@ use web::rights::ViewSales;
 use web::texts::Words;
 
 use super::Trade;
-use crate::reports::{self, Arguments, Report, ReportError};
+use crate::reports::{self, Arguments, Report, ReportError, paging};
 
 type Reader = Page<ViewSales, Trade>;
 
@@ -28,6 +28,8 @@ pub struct Query {
     to: String,
     store: String,
     format: String,
+    /// On a page only: the day and store at which the page before ended, as "2026-11-25/S1".
+    after: String,
     /// Report-specific parameters.
     #[serde(flatten)]
     more: BTreeMap<String, String>,
@@ -51,7 +53,7 @@ impl Query {
             store: given(&self.store).map(str::to_owned),
             more: self.more.iter().filter_map(|(name, value)| Some((name.clone(), given(value)?.to_owned()))).collect(),
             allowed: visitor.stores.clone(),
-            may_lag: false,
+            ..Arguments::default()
         }
     }
 
@@ -59,6 +61,16 @@ impl Query {
     pub fn check(&self, visitor: &Visitor, refused: impl Fn(ReportError) -> Refusal) -> Result<(), Refusal> {
         day(&self.from).and(day(&self.to)).map_err(refused)?;
         given(&self.store).map_or(Ok(()), |store| visitor.require_store(store))
+    }
+
+    /// The arguments of the page that is asked for, of a report that may have several.
+    pub async fn part(&self, page: &Reader, report: &Report, arguments: &Arguments) -> Result<Arguments, Refusal> {
+        let after =
+            self.after.split_once('/').and_then(|(day, store)| Some((day.parse().ok()?, store.replace('\0', ""))));
+        if self.check(&page.visitor, refused).is_err() {
+            return Ok(arguments.clone());
+        }
+        paging::narrow(&page.reader, report.name, arguments.clone(), after).await.map_err(Refusal::failed)
     }
 
     /// The report for a page. If it is refused, the table is empty, so that the page can still show its filter.
@@ -150,6 +162,6 @@ pub fn link(path: &str, arguments: &Arguments, format: Option<&str>) -> String {
     let query = query.chain(store.iter().map(|store| ("store", store.clone())));
     let query = query.chain(more.iter().map(|(name, value)| (name.as_str(), value.clone())));
     let query = query.chain(format.map(|format| ("format", format.to_owned())));
-    let pairs: Vec<String> = query.map(|(name, value)| format!("{}={}", escaped(name), escaped(&value))).collect();
-    format!("{path}?{}", pairs.join("&"))
+    let pairs = Vec::from_iter(query);
+    with_query(path, pairs.iter().map(|(name, value)| (*name, value.as_str())))
 }

@@ -38,6 +38,10 @@ pub struct Body<'a> {
     pub stores: Vec<(String, bool)>,
     pub table: Table,
     pub cut_at: Option<usize>,
+    /// What this page covers, if the report has several.
+    pub part: Option<String>,
+    /// The address of the next page.
+    pub next: Option<String>,
     pub files: Vec<(&'static str, String)>,
     /// Usual periods, one click away.
     pub periods: Vec<Choice>,
@@ -105,6 +109,8 @@ impl<'a> Body<'a> {
             stores: stores.map(|store| (store.code.clone(), asked_for(&store.code))).collect(),
             table,
             cut_at: (made.rows.len() > ROWS_SHOWN).then_some(ROWS_SHOWN),
+            part: None,
+            next: None,
             files: FILES.map(|(label, format)| (label, link(&exports, arguments, Some(format)))).to_vec(),
             periods: periods.map(period).into(),
             receipts: drill::receipts(arguments, Vec::new()),
@@ -208,7 +214,8 @@ pub async fn page(
     if arguments.from.or(arguments.to).is_none() {
         arguments = last_days(arguments, DAYS_SHOWN, page.clock.now().date_naive());
     }
-    let (made, refusal) = query.run(&page, report, &arguments).await;
+    let part = query.part(&page, report, &arguments).await?;
+    let (made, refusal) = query.run(&page, report, &part).await;
     // The filter would send a refused grouping again.
     arguments.by.take_if(|by| !report.by.contains(&by.as_str()));
     let elsewhere = Arguments { by: None, more: BTreeMap::new(), ..arguments.clone() };
@@ -218,7 +225,8 @@ pub async fn page(
         here: each.name == report.name,
     };
     let (title, path) = (title(words, report.name), path(report.name));
-    let mut table = table(words, title.clone(), "report-empty", &made, |_| None);
+    let empty = if part.part.last.is_some() { "report-part-empty" } else { "report-empty" };
+    let mut table = table(words, title.clone(), empty, &made, |_| None);
     drill::link_rows(&mut table, report.name, &made, &arguments);
     let mut takes: Vec<Taken> = report.takes.iter().map(|taken| taken_by(words, *taken, &arguments)).collect();
     if !report.by.is_empty() {
@@ -228,7 +236,23 @@ pub async fn page(
     }
     let note = compared_with(words, report, &arguments).unwrap_or_else(|| words.say("report-note"));
     let saved = page.link("reports-saved", "/saved-reports".to_owned());
+    let next = part.part.last.as_ref().map(|(day, store)| {
+        let mut next = arguments.clone();
+        next.more.insert("after".to_owned(), format!("{day}/{store}"));
+        link(&path, &next, None)
+    });
+    let covered = match &part.part.last {
+        Some((day, store)) => {
+            Some(words.with("report-part", [("day", words.day(*day).into()), ("store", store.into())]))
+        }
+        None => part.part.after.as_ref().map(|_| words.say("report-last-part")),
+    };
+    if let Some(total) = table.totals.first_mut().filter(|_| covered.is_some()) {
+        *total = words.say("report-part-total");
+    }
     let body = Body {
+        part: covered,
+        next,
         switch_of: words.say("reports-menu"),
         switch: shown_here()
             .map(choice)

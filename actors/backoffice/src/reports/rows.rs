@@ -62,6 +62,7 @@ pub(super) fn within(arguments: &Arguments) -> Condition {
         .add_option(arguments.to.filter(|_| period.is_none()).map(|to| day().lte(to)))
         .add_option(arguments.store.as_deref().map(|code| store.eq(code)))
         .add_option(arguments.allowed.only().map(|codes| Expr::col("store").is_in(codes)))
+        .add(arguments.part.condition())
 }
 
 pub(super) fn not_too_many<T>(rows: Vec<T>, rows_max: usize) -> Result<Vec<T>, ReportError> {

@@ -71,9 +71,8 @@ pub async fn names(
         by_keys(database, ITEMS, Vec::from_iter(codes.iter().map(String::as_str))).await?;
     let mut names = BTreeMap::new();
     if codes.iter().any(|code| !known.contains_key(code)) {
-        names.extend(
-            summed(database, arguments, "product", true).await?.into_iter().map(|(code, sold)| (code, sold.name)),
-        );
+        let sold = summed(database, &Arguments { may_lag: true, ..arguments.clone() }, "product", true).await?;
+        names.extend(sold.into_iter().map(|(code, sold)| (code, sold.name)));
     }
     names.extend(known.into_iter().map(|(code, item)| (code, item.name)));
     Ok(names)

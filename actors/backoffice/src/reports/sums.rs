@@ -93,8 +93,7 @@ pub(crate) async fn summed(
 ) -> Result<BTreeMap<String, Sold>, ReportError> {
     let of = if by == "group" { "product" } else { by };
     let mut shape = *SHAPES.iter().find(|shape| shape.by == of).unwrap_or(&SHAPES[0]);
-    // The report command reads a database of an earlier version as it is.
-    if migrations::rows::<i64>(database, "SELECT receipts FROM sales_chain_day WHERE 1 = 0", []).await.is_err() {
+    if arguments.is_before_upgrade {
         shape = Shape {
             table: if shape.table == "sales_store" { "sales_hour" } else { shape.table },
             is_chained: false,
@@ -111,8 +110,8 @@ pub(crate) async fn summed(
                 if is_named { "MAX(name)" } else { "''" },
                 sums(["counted", "sales", "returns", "vat"])
             );
-            parts.retain(|_| !others.is_empty());
-            parts.iter_mut().for_each(|part| part.3 = on(others.clone()));
+            parts.clear();
+            parts.extend((!others.is_empty()).then(|| (shape.table, shape.columns(is_named), shape.group, on(others))));
             parts.push(("sales_chain", columns, "key", on(chained).add(Expr::col("summed_by").eq(of))));
         }
     }

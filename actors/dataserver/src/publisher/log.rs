@@ -76,10 +76,7 @@ fn change(dataset: &'static str, key: &str, bodies: [Option<&[u8]>; 2], fallback
         }
         OPERATORS => {
             let [before, after] = of(&|body| from_body::<Operator>(body).ok().map(|it| json!(it)));
-            let mut stores = [&before, &after].into_iter().filter(|it| !it.is_null()).map(|it| &it["stores"]);
-            let only = stores.next().filter(|first| first[1].is_null() && stores.all(|other| other == *first));
-            let store = only.and_then(|only| only[0].as_str()).unwrap_or_default().to_owned();
-            Change { store, ..Change::between(dataset, key, &before, &after) }
+            Change::among_stores(dataset, key, &before, &after)
         }
         _ => {
             let [before, after] = of(&|body| from_body::<BarcodeRule>(body).ok().map(|it| json!(it)));

@@ -60,3 +60,4 @@ owner-may-not = A saved report needs an owner who may sign in and view sales.
 too-large-for-mail = The file is over 15 MB: choose a shorter period or one store.
 report-mail = { $report }, { $days }. Rows in the attached file: { $rows }. Scheduled by { $owner } in OpenStore.
 saved-to-file = No mail server is set up, so the report goes to a file at the head office.
+mail-queue-full = Too much mail is waiting to be sent. Try again later.

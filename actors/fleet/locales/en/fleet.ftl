@@ -222,3 +222,4 @@ word-closing-shift = Closing the shift
 word-moving-cash = Moving cash
 word-device-done = Done by the fiscal device
 word-input-rejected = Input refused
+alarms-of-store = These are the store server's own alarms. Mail and webhooks come from the head office, which has its own limits, silences and acknowledgements.

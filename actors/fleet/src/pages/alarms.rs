@@ -125,6 +125,8 @@ async fn shown<R>(page: &Page<R, Fleet>, node: &str, told: Told) -> Answer {
     let mut first = raised(page, &alarms);
     if page.now().is_stale(now_ms()) {
         first.note = words.say("nodes-stale");
+    } else if page.ports.above.is_some() && first.note.is_empty() {
+        first.note = words.say("alarms-of-store");
     }
     let sections = vec![first, silenced(page, &silences, node), set];
     draw(page, &words.say("menu-alarms"), ALARMS, Sheet { told, sections, ..Sheet::default() })

@@ -68,23 +68,17 @@ pub(super) async fn journal(page: Page<ViewSales, Fleet>, query: Query<Filled>) 
     draw(&page, &format!("{till}: {}", words.say("grid-journal")), "", sheet)
 }
 
-/// "S1/2-117" or "S1/2/117".
-fn receipt_of(number: &str) -> Option<(String, u64)> {
-    let (store, rest) = number.split_once('/')?;
-    let (till, sequence) = rest.split_once(['-', '/'])?;
-    Some((format!("{}/{}", store.trim(), till.trim().parse::<u32>().ok()?), sequence.trim().parse().ok()?))
-}
-
 pub(super) async fn trace(page: Page<ViewStores, Fleet>, query: Query<Filled>) -> Answer {
     let (words, number) = (&page.words, text(&query, "receipt"));
     let mut way = Section::new(words.say("trace-way"));
     let field = Field::new("receipt", words.say("trace-receipt"), Kind::Search).with(number).help("S1/2-117");
     way.filter = Some(Form::get(TRACE, vec![field], words.say("show")));
-    let Some((till, sequence)) = receipt_of(number) else {
+    let Some((store, till, sequence)) = messages::v1::receipt::parse_number(number) else {
         let refusal = (!number.is_empty()).then(|| Refusal::bad_request(words.say("trace-not-a-number")));
         let sheet = Sheet { told: Told { refusal, ..Told::default() }, sections: vec![way], ..Sheet::default() };
         return draw(&page, &words.say("tab-trace"), TRACE, sheet);
     };
+    let till = format!("{store}/{}", till.0);
     find(&page, &till)?;
     let mut servers = vec![store_of(&till), &page.ports.name];
     servers.dedup();

@@ -1,5 +1,7 @@
 //! A closed receipt as it travels from the till to the head office, and as results and exports show it.
 
+use std::borrow::Cow;
+
 use chrono::{DateTime, FixedOffset, NaiveDate};
 pub use domain::fiscal_code::FiscalCode;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
@@ -7,7 +9,7 @@ use domain::money::{Money, Price};
 use domain::promotion::{LineFacts, Report};
 use domain::quantity::{Quantity, Unit};
 pub use domain::receipt::Sign as Fiscal;
-use domain::receipt::off::Off;
+use domain::receipt::off::{self, Off};
 use domain::receipt::{Proof, ReceiptKind};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
@@ -220,4 +222,18 @@ pub struct ReturnedLine {
     pub quantity: Quantity,
     /// The return receipt, so that a till that also has it counts it only once.
     pub by: ReceiptId,
+}
+
+impl ReceiptLine {
+    /// The parts of its discount. Earlier tills sent only the sum and the points in it.
+    pub fn discount_parts(&self) -> Cow<'_, [Off]> {
+        if self.off.is_empty() { off::parts_of(self.discount, self.points).into() } else { (&self.off).into() }
+    }
+}
+
+/// The store, till and number in "S1/2-117" or "S1/2/117", as people type it.
+pub fn parse_number(typed: &str) -> Option<(StoreId, TillId, u64)> {
+    let (store, rest) = typed.split_once('/')?;
+    let (till, sequence) = rest.split_once(['-', '/'])?;
+    Some((StoreId::new(store.trim()).ok()?, TillId(till.trim().parse().ok()?), sequence.trim().parse().ok()?))
 }

@@ -11,7 +11,7 @@ use crate::desk::words::{card_word, decimal, wallet_word};
 use crate::machine::Now;
 use crate::machine::root::Root;
 
-/// Whoever knows a whole number can pay with it.
+/// A whole number is enough to pay with.
 fn masked(number: &str) -> String {
     format!("…{}", number.get(number.len().saturating_sub(4)..).unwrap_or_default())
 }

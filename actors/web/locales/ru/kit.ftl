@@ -73,6 +73,7 @@ right-name = { $id ->
     [AdmitGuests] контроль билетов
     [ManageTickets] управление билетами
     [OperateTills] управление кассами
+    [MailReceipts] отправка чеков по почте
     [ManageUsers] управление пользователями
     [KeepOwnAccount] своя учётная запись
     [OperateNode] обслуживание сервера

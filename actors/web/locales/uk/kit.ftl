@@ -73,6 +73,7 @@ right-name = { $id ->
     [AdmitGuests] контроль квитків
     [ManageTickets] керування квитками
     [OperateTills] керування касами
+    [MailReceipts] надсилання чеків поштою
     [ManageUsers] керування користувачами
     [KeepOwnAccount] власний обліковий запис
     [OperateNode] обслуговування сервера

@@ -6,7 +6,7 @@ use std::io::Write;
 use domain::money::Money;
 use domain::quantity::Unit;
 use domain::receipt::ReceiptKind;
-use domain::receipt::off::{self, OffBy};
+use domain::receipt::off::OffBy;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::document::Document;
@@ -127,8 +127,8 @@ fn item(xml: &mut Writer, options: &CommerceMl, line: &ReceiptLine, vat_on_top: 
     xml.leaf("ЦенаЗаЕдиницу", line.unit_price.rounded()).leaf("Количество", line.quantity);
     xml.leaf("Сумма", line.amount - if vat_on_top { line.vat } else { Money::ZERO });
     taxes(xml, options, &[VatSum { rate: line.vat_rate, amount: line.vat }], vat_on_top);
-    let parts = if line.off.is_empty() { &off::parts_of(line.discount, line.points) } else { &line.off };
-    list(xml, ["Скидки", "Скидка"], parts, |xml, part| {
+    let parts = line.discount_parts();
+    list(xml, ["Скидки", "Скидка"], parts.iter(), |xml, part| {
         let name = match part.by {
             OffBy::Points => "Бонусы",
             OffBy::Promotion(_) => "Акция",

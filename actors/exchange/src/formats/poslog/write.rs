@@ -9,7 +9,7 @@ use std::io::Write;
 use chrono::{DateTime, FixedOffset};
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::{Money, Price};
-use domain::receipt::{ReceiptKind, off};
+use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::document::{CashKind, CashMoved, Document, ShiftClosed, ShiftOpened};
@@ -179,8 +179,7 @@ impl Log {
     }
 
     fn modifiers(&mut self, line: &ReceiptLine) {
-        let parts = if line.off.is_empty() { &off::parts_of(line.discount, line.points) } else { &line.off };
-        for (number, part) in (1..).zip(parts) {
+        for (number, part) in (1..).zip(line.discount_parts().iter()) {
             self.xml.open("RetailPriceModifier").attribute("MethodCode", method_code(part.by));
             self.xml.leaf("SequenceNumber", number);
             let action = if part.amount.is_negative() { "Add" } else { "Subtract" };

@@ -1,0 +1,82 @@
+//! Cuts a report that lists documents or shifts into pages, so that each is quick however large the chain is.
+//!
+//! A page is a run of stores' days in the order of the report, and never parts one of them.
+
+use chrono::NaiveDate;
+use sea_orm::sea_query::{Expr, Order, Query};
+use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, DbErr, ExprTrait};
+
+use super::Arguments;
+use super::rows::within;
+
+/// A business day of a store.
+pub type Key = (NaiveDate, String);
+
+/// `None` leaves that end as the period has it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Part {
+    pub after: Option<Key>,
+    pub last: Option<Key>,
+}
+
+impl Part {
+    /// The days themselves are narrowed by [`narrow`], so that any index of days serves.
+    pub(super) fn condition(&self) -> Condition {
+        let (day, store) = (|| Expr::col("business_day"), || Expr::col("store"));
+        Condition::all()
+            .add_option(self.after.as_ref().map(|key| day().gt(key.0).or(store().gt(&key.1))))
+            .add_option(self.last.as_ref().map(|key| day().lt(key.0).or(store().lte(&key.1))))
+    }
+}
+
+/// The work of a page, in the units of [`COSTS`].
+const BUDGET: i64 = 500;
+
+/// Each report with a table that has what it reads, the rows that count, and the work that one of them is. A unit is
+/// about a line of the page.
+const COSTS: [(&str, &str, &str, &str); 8] = [
+    // "kind <> 'sale'" is the condition of their index.
+    ("returns", "receipt", "kind = 'return' AND kind <> 'sale'", "1"),
+    ("cancelled", "receipt", "kind = 'cancelled' AND kind <> 'sale'", "1"),
+    ("voids", "voided_line", "TRUE", "1"),
+    ("audit", "audit", "TRUE", "1"),
+    ("shifts", "shift", "TRUE", "CASE WHEN totals IS NULL THEN 3 ELSE 1 END"),
+    ("cash", "shift", "TRUE", "5"),
+    ("reconcile", "sales_store", "TRUE", "10 + receipts / 4"),
+    ("four_way", "sales_store", "TRUE", "5 + receipts / 20"),
+];
+
+/// The arguments of the page that begins after `after`. It is the last page if its `part.last` is `None`.
+pub async fn narrow(
+    database: &DatabaseConnection,
+    report: &str,
+    mut arguments: Arguments,
+    after: Option<Key>,
+) -> Result<Arguments, DbErr> {
+    let Some((_, table, counted, cost)) = COSTS.into_iter().find(|it| it.0 == report) else { return Ok(arguments) };
+    let is_within =
+        |key: &Key| arguments.from.is_none_or(|from| from <= key.0) && arguments.to.is_none_or(|to| key.0 <= to);
+    arguments.part.after = after.filter(is_within);
+    arguments.from = arguments.part.after.as_ref().map(|key| key.0).or(arguments.from);
+    let mut select = Query::select();
+    select.columns(["business_day", "store"]).expr(Expr::cust(format!("CAST({cost} AS BIGINT)"))).from(table);
+    select.cond_where(within(&arguments).add(Expr::cust(counted))).limit(BUDGET.cast_unsigned() + 1);
+    let found = database.query_all(select.order_by("business_day", Order::Asc).order_by("store", Order::Asc)).await?;
+    let rows = found.iter().map(|row| row.try_get_many_by_index().map(|(day, store, cost)| ((day, store), cost)));
+    arguments.part.last = last_key(&rows.collect::<Result<Vec<_>, DbErr>>()?);
+    arguments.to = arguments.part.last.as_ref().map(|key| key.0).or(arguments.to);
+    Ok(arguments)
+}
+
+/// `rows` are the first of those that are left, one more than the budget at most. `None` if nothing is left over.
+fn last_key(rows: &[(Key, i64)]) -> Option<Key> {
+    let mut spent = 0;
+    let (over, _) = rows.iter().find(|(_, cost)| {
+        spent += cost;
+        spent > BUDGET
+    })?;
+    let fitting = rows.iter().map(|row| &row.0).take_while(|key| *key != over).last();
+    // The first key is taken even if it is over the budget by itself.
+    let may_have_more = rows.len() > BUDGET as usize || rows.iter().any(|row| row.0 != *over);
+    fitting.or(may_have_more.then_some(over)).cloned()
+}
