@@ -9,6 +9,7 @@ mod keys;
 mod linked_store;
 mod many;
 mod office;
+mod orders;
 pub(crate) mod program;
 mod scales;
 mod several;

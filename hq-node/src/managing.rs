@@ -53,8 +53,14 @@ pub(crate) fn dispatch(host: &mut Host, ground: &Ground) -> Grown {
 pub(crate) fn listen(host: &mut Host, ground: &Ground) -> Grown {
     let (outbox, cluster) = (Outbox::of(host), ground.cluster.clone());
     let alarm = |Notice { event, store, lines, data }| Alarm { event, store, lines, data };
+    // Processes on different machines may have the same address in `listen`.
+    let machine = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     let ports = fleet::Ports {
-        name: if cluster.is_some() { format!("{OFFICE} {}", ground.settings.listen) } else { OFFICE.to_owned() },
+        name: if cluster.is_some() {
+            format!("{OFFICE} {} {}", machine.trim(), ground.settings.listen)
+        } else {
+            OFFICE.to_owned()
+        },
         elsewhere: cluster.map(|cluster| Arc::new(move || cluster.links.peers()) as _),
         announce: Some(Arc::new(move |notices| outbox.alarms(&Vec::from_iter(notices.into_iter().map(alarm))))),
         ..fleet::Ports::default()

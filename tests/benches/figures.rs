@@ -47,6 +47,8 @@ mod program;
 mod promoting;
 #[path = "figures/replay.rs"]
 mod replay;
+#[path = "figures/reporting.rs"]
+mod reporting;
 #[path = "../stocking/retail.rs"]
 mod retail;
 #[path = "../ticketing/rush.rs"]

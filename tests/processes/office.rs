@@ -330,11 +330,15 @@ impl Office {
         if status.is_redirection() { Ok(()) } else { Err(format!("{status}: {}", answer.text().await.unwrap())) }
     }
 
+    /// A request of a program with all rights.
+    pub(crate) fn ask(&self, name: &str, method: reqwest::Method, path: &str) -> reqwest::RequestBuilder {
+        let url = format!("http://127.0.0.1:{}{path}", self.processes[name].port);
+        reqwest::Client::new().request(method, url).bearer_auth(MACHINE_TOKEN)
+    }
+
     pub(crate) async fn publish_item(&self, name: &str, code: &str) {
-        let port = self.processes[name].port;
         let item = json!([{ "code": code, "name": code, "price": "89.90", "vat": "10" }]);
-        let url = format!("http://127.0.0.1:{port}/api/v1/items");
-        let answer = reqwest::Client::new().post(url).bearer_auth(MACHINE_TOKEN).json(&item).send().await.unwrap();
+        let answer = self.ask(name, reqwest::Method::POST, "/api/v1/items").json(&item).send().await.unwrap();
         let status = answer.status();
         assert!(status.is_success(), "{status}: {}", answer.text().await.unwrap());
     }

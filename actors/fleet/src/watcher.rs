@@ -10,7 +10,7 @@ use link::inbox::parked;
 use messages::codec::{from_body, to_body};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use migrations::bulk::{self, Shape};
-use migrations::rows;
+use migrations::{lease, rows};
 use sea_orm::{DbErr, Value};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
@@ -29,11 +29,17 @@ const SHARE_EVERY: u64 = 2;
 const READ_KNOWN_EVERY: u64 = 5;
 /// Another process may store a report this long after it was made.
 const SHARED_WITHIN_MS: i64 = 30_000;
+/// Processes learn of a change at different moments, and would raise and clear its alarm in turn. So one decides.
+const LEASE: &str = "alarms";
+/// Longer than the longest pause between looks.
+const LEASE_LASTS: Duration = Duration::from_secs(30);
 
 const NODE_REPORT: Shape = Shape { key: &["node"], replace: &["heard_ms", "body"], ..Shape::new("node_report", &[]) };
 
 pub(crate) struct Watcher {
     fleet: Fleet,
+    /// Of the lease: this run of this process.
+    holder: String,
     memory: Mutex<Memory>,
 }
 
@@ -51,12 +57,17 @@ struct Memory {
 
 impl Watcher {
     pub(crate) fn new(fleet: Fleet) -> Watcher {
-        Watcher { fleet, memory: Mutex::default() }
+        let holder = format!("{} ({})", fleet.ports.name, uuid::Uuid::now_v7().simple());
+        Watcher { fleet, holder, memory: Mutex::default() }
     }
 
     pub(crate) async fn look(&self) -> anyhow::Result<()> {
         let (fleet, memory) = (&self.fleet, &mut *self.memory.lock().await);
         let (reader, ports) = (&fleet.database.reader, &fleet.ports);
+        if memory.looks == 0 && ports.elsewhere.is_some() {
+            lease::make_table(&fleet.database.writer).await?;
+            lease::offer(&fleet.database.writer, &[LEASE.to_owned()]).await?;
+        }
         let Some(mut own) = fleet.agent.report().await else { return Ok(()) };
         for dataset in PRICE_DATASETS {
             own.served.insert(dataset.to_owned(), datasets::version(reader, dataset).await?);
@@ -91,13 +102,23 @@ impl Watcher {
 
         let mut alarms = alarms::load(reader, at_ms).await?;
         let steps = memory.waiting.decide(&nodes, &alarms, &alarms::limits(reader).await?, at_ms);
-        if !steps.is_empty() {
+        if self.decides().await? && !steps.is_empty() {
             alarms::take(&fleet.database, steps, ports.announce.as_ref()).await?;
             alarms = alarms::load(reader, at_ms).await?;
         }
         fleet.now.send_replace(Arc::new(FleetNow { at_ms, nodes, alarms }));
         tokio::time::sleep(pause.min(LOOK_EVERY * 10)).await;
         Ok(())
+    }
+
+    /// Whether alarms are this process's to raise and clear.
+    async fn decides(&self) -> Result<bool, DbErr> {
+        let writer = &self.fleet.database.writer;
+        if self.fleet.ports.elsewhere.is_none() {
+            return Ok(true);
+        }
+        Ok(!lease::renew(writer, &self.holder, LEASE_LASTS).await?.is_empty()
+            || !lease::take(writer, LEASE, &self.holder, LEASE_LASTS, 1).await?.is_empty())
     }
 
     /// Reads the reports from before this start or from other processes, then writes those that are newer here.

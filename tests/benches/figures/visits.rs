@@ -18,8 +18,8 @@ use serde_json::json;
 use uuid::Uuid;
 
 use crate::books::Books;
-use crate::ledger;
 use crate::table::{Table, Times, ms};
+use crate::{ledger, reporting};
 
 const VISITS: usize = 15;
 /// Some bare queries take many seconds each.
@@ -246,6 +246,16 @@ pub(crate) async fn receipts(table: &mut Table) {
     ] {
         all_pages(table, &hq, what, path, &format!("SELECT body FROM receipt WHERE {day}")).await;
     }
+    let mut reporting = reporting::stores(&hq, STORES, TILLS).await;
+    for path in ["/", "/stores", "/nodes", "/nodes/node?node=S500", "/alarms", "/events", "/today?day=2026-03-11"] {
+        measure(table, &hq, &format!("all nodes reporting: {path}"), path, &tills).await;
+    }
+    let nodes = reqwest::Client::new().get(format!("{}/api/v1/nodes", hq.pages_url())).bearer_auth(TOKEN);
+    let nodes = nodes.send().await.expect("an answer").text().await.expect("its body");
+    assert!(
+        reporting.try_join_next().is_none() && nodes.matches("\"online\"").count() as u64 > STORES * u64::from(TILLS)
+    );
+    drop(reporting);
     table.note(format!(
         "{STORES} stores with {TILLS} tills each, {} receipts of ten lines a day, {DAYS} days",
         STORES * RECEIPTS
