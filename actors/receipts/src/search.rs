@@ -13,8 +13,7 @@ use memchr::memmem;
 use messages::codec::from_body;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::entity::receipt::{Column, Entity};
-use migrations::entity::{sales_customer, sales_item};
-use sea_orm::sea_query::{Expr, Query, SelectStatement};
+use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
 };
@@ -24,7 +23,7 @@ const FOUND_ENOUGH: usize = 50;
 /// Receipts of a window. The first is small, since an open search is content with it.
 const WINDOWS: RangeInclusive<u64> = 60..=2_000;
 /// The work of one request, in receipts that are read.
-pub(crate) const PAGE_BUDGET: u64 = 3_000;
+pub(crate) const PAGE_BUDGET: u64 = 2_500;
 /// A file has no link to go on by.
 pub(crate) const FILE_BUDGET: u64 = 20_000;
 /// The queries of a window take as long as reading this many receipts.
@@ -83,34 +82,21 @@ pub(crate) struct Found {
 }
 
 impl Wanted {
-    /// What the index answers. The sums of the day say which stores sold the item or served the customer.
-    fn on(&self, day: NaiveDate) -> Condition {
-        let is_summed = matches!(self.kind, "closed" | "sale" | "return");
-        let sold = |code: &String| {
-            use sales_item::Column::{BusinessDay, Code, Store};
-            // Given the stores, a database goes straight to the item's row of each.
-            let stores = Query::select()
-                .column("store")
-                .from("sales_store")
-                .and_where(sea_orm::ExprTrait::eq(Expr::col("business_day"), day))
-                .take();
-            let rows = sales_item::Entity::find().select_only().column(Store).filter(BusinessDay.eq(day));
-            rows.filter(Store.in_subquery(stores)).filter(Code.eq(code)).into_query()
+    /// The stores to look in on this day; `None` for all. The day's sums say which sold the item or served the customer.
+    async fn stores_on(&self, db: &DatabaseConnection, day: NaiveDate) -> Result<Option<Vec<String>>, DbErr> {
+        // Given the stores, a database goes straight to the item's row of each.
+        let sold = "SELECT store FROM sales_item WHERE business_day = $1 AND code = $2 \
+                    AND store IN (SELECT store FROM sales_store WHERE business_day = $1)";
+        let served = "SELECT DISTINCT store FROM sales_customer WHERE business_day = $1 AND number = $2";
+        let (select, key) = match (&self.customer, &self.goods) {
+            _ if !matches!(self.kind, "closed" | "sale" | "return") => return Ok(self.stores.clone()),
+            (Some(number), _) => (served, number),
+            (None, Some(Goods::Code(code))) if self.stores.is_none() => (sold, code),
+            _ => return Ok(self.stores.clone()),
         };
-        let served = |number: &String| {
-            let rows = sales_customer::Entity::find().select_only().column(sales_customer::Column::Store);
-            rows.filter(sales_customer::Column::BusinessDay.eq(day))
-                .filter(sales_customer::Column::Number.eq(number))
-                .into_query()
-        };
-        let among =
-            |stores: Option<SelectStatement>| stores.filter(|_| is_summed).map(|it| Column::Store.in_subquery(it));
-        let code = if let Some(Goods::Code(code)) = &self.goods { Some(code) } else { None };
-        Condition::all()
-            .add(Column::BusinessDay.eq(day))
-            .add_option(self.stores.clone().map(|stores| Column::Store.is_in(stores)))
-            .add_option(among(code.filter(|_| self.stores.is_none()).map(sold)))
-            .add_option(among(self.customer.as_ref().map(served)))
+        let mut stores: Vec<String> = migrations::rows(db, select, [day.into(), key.into()]).await?;
+        stores.retain(|store| self.stores.as_ref().is_none_or(|allowed| allowed.contains(store)));
+        Ok(Some(stores))
     }
 
     /// What the other columns answer. The "+ 0" keeps planners on the index of days.
@@ -191,10 +177,15 @@ pub(crate) async fn search(
 ) -> Result<Found, DbErr> {
     let (mut found, mut window, mut searched) =
         (Found { receipts: Vec::new(), next: Some(start) }, *WINDOWS.start(), 0);
+    let (mut stores_day, mut stores) = (None, None);
     while let Some(Position { day, before_ms }) =
         found.next.filter(|_| searched < budget && found.receipts.len() < FOUND_ENOUGH)
     {
-        let rows = Entity::find().select_only().filter(wanted.on(day)).filter(Column::AtMs.lt(before_ms));
+        if stores_day.replace(day) != Some(day) {
+            stores = wanted.stores_on(db, day).await?;
+        }
+        let rows = Entity::find().select_only().filter(Column::BusinessDay.eq(day)).filter(Column::AtMs.lt(before_ms));
+        let rows = rows.apply_if(stores.clone(), |rows, stores| rows.filter(Column::Store.is_in(stores)));
         let moments = rows.clone().column(Column::AtMs).order_by_desc(Column::AtMs).limit(window);
         let moments: Vec<i64> = moments.into_tuple().all(db).await?;
         // Receipts of one moment are never parted, so that a position is exact.

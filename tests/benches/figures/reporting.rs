@@ -8,7 +8,8 @@ use hq_node::node::HqNode;
 use link::admit::TokenTable;
 use link::apply::{Peer, PeerRole};
 use link::frame::{Agreed, Frame, Hello, Pong, Request};
-use link::requests::NODE_REPORT;
+use link::presence::{Presence, TillLink};
+use link::requests::{NODE_REPORT, TILL_PRESENCE};
 use link::transport::Dial;
 use link::transport::websocket::WebSocketDial;
 use messages::v1::view::TillMode;
@@ -40,6 +41,12 @@ fn call(store: &str, tills: u32, id: u64) -> Frame {
     Frame::Request(Request { id, ttl_ms: 15_000, type_id: NODE_REPORT, body })
 }
 
+fn presence(tills: u32, id: u64) -> Frame {
+    let tills = (1..=tills).map(|till| TillLink { till, connected: true, since_ms: 0 }).collect();
+    let body = messages::codec::to_body(&Presence { at_ms: 0, tills });
+    Frame::Request(Request { id, ttl_ms: 15_000, type_id: TILL_PRESENCE, body })
+}
+
 async fn report(url: String, name: String, tills: u32) {
     let mut line = WebSocketDial::new(&url).dial().await.expect("it is reached");
     let hello = Hello {
@@ -57,7 +64,8 @@ async fn report(url: String, name: String, tills: u32) {
             line.sender.send(frame.encode().expect("a frame")).await.expect("it listens");
         }
         said = match Frame::decode(&line.receiver.recv().await.expect("the line holds")).expect("a frame") {
-            Frame::Welcome(_) => vec![Frame::Agreed(Agreed { last_sequence: 0 }), call(&name, tills, 1)],
+            Frame::Welcome(_) => vec![Frame::Agreed(Agreed { last_sequence: 0 }), presence(tills, 1)],
+            Frame::Reply(reply) if reply.id.is_multiple_of(4) => vec![presence(tills, reply.id + 1)],
             Frame::Reply(reply) => vec![call(&name, tills, reply.id + 1)],
             Frame::Ping(ping) => vec![Frame::Pong(Pong { number: ping.number })],
             _ => Vec::new(),

@@ -218,7 +218,7 @@ async fn pages(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let hq = visits::office(folder.path()).await;
     let codes = |count: usize| (0..count).map(|item| format!("{item:06}"));
-    let books = Books::on(hq.database().clone(), start(), codes(100_000)).await;
+    let books = Books::on(hq.node.database().clone(), start(), codes(100_000)).await;
     let began = Instant::now();
     books.enter(delivery("S0", codes(100_000))).await;
     table.note(format!(
@@ -245,5 +245,5 @@ async fn pages(table: &mut Table) {
     ] {
         visits::measure(table, &hq, what, path, bare).await;
     }
-    hq.shutdown().await;
+    hq.node.shutdown().await;
 }

@@ -13,7 +13,7 @@ use hq_node::node::HqNode;
 use messages::v1::document::{Document, VatTotal};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::{scratch, sql};
-use sea_orm::ConnectionTrait;
+use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection};
 use serde_json::json;
 use uuid::Uuid;
 
@@ -31,19 +31,31 @@ const TILLS: u32 = 5;
 const RECEIPTS: u64 = 100;
 const DAYS: u64 = 10;
 
-pub(crate) async fn office(folder: &Path) -> HqNode {
-    let settings = serde_json::json!({ "data": folder, "listen": "127.0.0.1:0", "database": scratch::address(folder, "hq.sqlite").await,
-        "machines": [{ "machine": "bench", "token": TOKEN, "role": "hq_admin" }] });
-    HqNode::start(serde_json::from_value(settings).expect("settings")).await.expect("it starts")
+pub(crate) struct Office {
+    pub(crate) node: HqNode,
+    /// For bare queries. After a large sort a connection spends a second on its memory, which no page should be charged.
+    bare: DatabaseConnection,
 }
 
-pub(crate) async fn measure(table: &mut Table, hq: &HqNode, what: &str, path: &str, bare: &str) {
-    let (client, reader, mut page, mut query) =
-        (reqwest::Client::new(), &hq.database().reader, Times::default(), Times::default());
+pub(crate) async fn office(folder: &Path) -> Office {
+    let address = scratch::address(folder, "hq.sqlite").await;
+    let settings = serde_json::json!({ "data": folder, "listen": "127.0.0.1:0", "database": address,
+        "machines": [{ "machine": "bench", "token": TOKEN, "role": "hq_admin" }] });
+    let node = HqNode::start(serde_json::from_value(settings).expect("settings")).await.expect("it starts");
+    let mut options =
+        ConnectOptions::new(address.unwrap_or_else(|| format!("sqlite://{}/hq.sqlite", folder.display())));
+    options
+        .sqlx_logging(false)
+        .map_sqlx_sqlite_opts(|it| it.pragma("cache_size", "-8192").pragma("temp_store", "MEMORY"));
+    Office { node, bare: sea_orm::Database::connect(options).await.expect("a connection") }
+}
+
+pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &str, bare: &str) {
+    let (client, reader, mut page, mut query) = (reqwest::Client::new(), &hq.bare, Times::default(), Times::default());
     for _ in 0..VISITS {
         let began = Instant::now();
         let answer =
-            client.get(format!("{}{path}", hq.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
+            client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
         assert!(answer.error_for_status().expect("a page").bytes().await.expect("its body").len() > 1_000);
         page.add(began.elapsed());
     }
@@ -63,12 +75,12 @@ pub(crate) async fn measure(table: &mut Table, hq: &HqNode, what: &str, path: &s
 }
 
 /// Follows the links to next pages, as a browser does while it finds nothing.
-async fn all_pages(table: &mut Table, hq: &HqNode, what: &str, path: String, bare: &str) {
-    let (client, reader, mut next, mut pages) = (reqwest::Client::new(), &hq.database().reader, Some(path), 0);
+async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bare: &str) {
+    let (client, reader, mut next, mut pages) = (reqwest::Client::new(), &hq.bare, Some(path), 0);
     let began = Instant::now();
     while let Some(path) = next {
         let answer =
-            client.get(format!("{}{path}", hq.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
+            client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
         let page = answer.error_for_status().expect("a page").text().await.expect("its body");
         assert!(page.contains("class=\"empty\""), "{path} found something");
         let link = page.split_once("rel=\"next\" href=\"").and_then(|(_, rest)| rest.split_once('"'));
@@ -135,7 +147,7 @@ pub(crate) async fn receipts(table: &mut Table) {
         (tempfile::tempdir().expect("a folder"), DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time"));
     hear_nodes(folder.path()).await;
     let hq = office(folder.path()).await;
-    let books = Books::on(hq.database().clone(), start, (0..5_000).map(|item| format!("{item:05}"))).await;
+    let books = Books::on(hq.node.database().clone(), start, (0..5_000).map(|item| format!("{item:05}"))).await;
     for (day, store) in (0..DAYS).flat_map(|day| (0..STORES).map(move |store| (day, store))) {
         let sale = |nth: u64| {
             let at = start + TimeDelta::seconds(i64::try_from(day * 86_400 + nth * 420 + store).expect("small"));
@@ -160,8 +172,10 @@ pub(crate) async fn receipts(table: &mut Table) {
         books.take(&sold).await;
         books.apply(&Vec::from_iter((1..=TILLS).map(|till| shift(&sold, TillId(till), day + 1 < DAYS)))).await;
     }
+    let at = start + TimeDelta::days(7);
+    books.take(&[Receipt { at, business_day: at.date_naive(), ..ledger::receipt("NEW", 1) }]).await;
     // The last day is still going on, so its sums for the chain are outdated.
-    sum_chain(hq.database(), &Default::default()).await.expect("the sums");
+    sum_chain(hq.node.database(), &Default::default()).await.expect("the sums");
     let at = start + TimeDelta::days(9);
     books
         .take(&[Receipt {
@@ -217,6 +231,18 @@ pub(crate) async fn receipts(table: &mut Table) {
         ),
         ("two days compared by store", format!("/reports/compare?{days}"), &sums("store", "sales_hour")),
         ("  by item", format!("/reports/compare?{days}&by=product"), &sums("code", "sales_item")),
+        (
+            "  by item, like for like",
+            format!("/reports/compare?{days}&by=product&like_for_like=yes"),
+            &sums("code", "sales_item"),
+        ),
+        (
+            "  the same with today",
+            "/reports/compare?from=2026-03-11&to=2026-03-11&by=product&like_for_like=yes".to_owned(),
+            &sums("code", "sales_item"),
+        ),
+        ("  by till", format!("/reports/compare?{days}&by=till"), &sums("store || till", "sales_hour")),
+        ("  by cashier", format!("/reports/compare?{days}&by=cashier"), &sums("operator", "sales_cashier")),
     ] {
         measure(table, &hq, what, &path, bare).await;
     }
@@ -246,11 +272,11 @@ pub(crate) async fn receipts(table: &mut Table) {
     ] {
         all_pages(table, &hq, what, path, &format!("SELECT body FROM receipt WHERE {day}")).await;
     }
-    let mut reporting = reporting::stores(&hq, STORES, TILLS).await;
-    for path in ["/", "/stores", "/nodes", "/nodes/node?node=S500", "/alarms", "/events", "/today?day=2026-03-11"] {
-        measure(table, &hq, &format!("all nodes reporting: {path}"), path, &tills).await;
+    let mut reporting = reporting::stores(&hq.node, STORES, TILLS).await;
+    for path in ["/", "/stores", "/nodes", "/alarms", "/events", "/today?day=2026-03-11"] {
+        measure(table, &hq, &format!("reporting: {path}"), path, &tills).await;
     }
-    let nodes = reqwest::Client::new().get(format!("{}/api/v1/nodes", hq.pages_url())).bearer_auth(TOKEN);
+    let nodes = reqwest::Client::new().get(format!("{}/api/v1/nodes", hq.node.pages_url())).bearer_auth(TOKEN);
     let nodes = nodes.send().await.expect("an answer").text().await.expect("its body");
     assert!(
         reporting.try_join_next().is_none() && nodes.matches("\"online\"").count() as u64 > STORES * u64::from(TILLS)
@@ -260,5 +286,5 @@ pub(crate) async fn receipts(table: &mut Table) {
         "{STORES} stores with {TILLS} tills each, {} receipts of ten lines a day, {DAYS} days",
         STORES * RECEIPTS
     ));
-    hq.shutdown().await;
+    hq.node.shutdown().await;
 }

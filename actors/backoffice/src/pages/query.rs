@@ -113,6 +113,9 @@ pub async fn run_for(
 /// The page's `note`, after a sentence on the receipts that it leaves out, if it does.
 pub async fn with_lag(page: &Reader, arguments: &Arguments, note: String) -> Result<String, Refusal> {
     let Some(by @ ("product" | "group")) = arguments.by.as_deref() else { return Ok(note) };
+    if reports::compare::is_like_for_like(arguments) {
+        return Ok(note);
+    }
     let days = reports::sums::days(&page.reader, &Arguments { may_lag: true, ..arguments.clone() }, by).await;
     Ok(match days.map_err(Refusal::failed)?.left_out {
         0 => note,

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, try_join_all};
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ConnectionTrait, DatabaseConnection};
 use web::report::{Rows, Table};
@@ -22,12 +22,16 @@ const SOURCES: [(&str, &str, &[&str]); 3] = [
 
 fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
     Box::pin(async move {
-        let (mut all, mut first) = (BTreeMap::<String, [i64; 7]>::new(), 0);
-        for (table, only, sums) in SOURCES {
+        let selects = SOURCES.map(|(table, only, sums)| {
             let mut select = Query::select();
             select.column("operator").exprs(sums.iter().map(|sum| Expr::cust(format!("CAST(SUM({sum}) AS BIGINT)"))));
             select.from(table).cond_where(within(arguments).add(Expr::cust(only))).group_by_col("operator");
-            for row in not_too_many(database.query_all(select.limit(DOCUMENTS_MAX as u64 + 1)).await?, DOCUMENTS_MAX)? {
+            select.limit(DOCUMENTS_MAX as u64 + 1).take()
+        });
+        let found = try_join_all(selects.iter().map(|select| database.query_all(select))).await?;
+        let (mut all, mut first) = (BTreeMap::<String, [i64; 7]>::new(), 0);
+        for ((.., sums), rows) in SOURCES.into_iter().zip(found) {
+            for row in not_too_many(rows, DOCUMENTS_MAX)? {
                 let known = all.entry(row.try_get_by_index(0)?).or_default();
                 for nth in 0..sums.len() {
                     known[first + nth] = row.try_get_by_index(nth + 1)?;

@@ -1,6 +1,6 @@
 //! Net sales beside those of an earlier period, with the difference. Without dates it is the newest day of trade.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use chrono::{NaiveDate, TimeDelta};
 use domain::ids::StoreId;
@@ -8,13 +8,14 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::worth;
 use futures_util::future::BoxFuture;
+use futures_util::try_join;
 use sea_orm::DatabaseConnection;
 use web::report::{Cell, Column, Rows, Table, percent};
 use web::rights::Stores;
 
 use super::rows::operator_names;
 use super::sales::newest_day;
-use super::sums::summed;
+use super::sums::{Sold, summed, summed_without};
 use super::{Arguments, Choice, Report, ReportError};
 
 /// Without it, the same weekdays in the weeks just before.
@@ -43,6 +44,31 @@ pub fn distance(arguments: &Arguments) -> Option<TimeDelta> {
     })
 }
 
+pub fn is_like_for_like(arguments: &Arguments) -> bool {
+    arguments.chosen(LIKE_FOR_LIKE.name).is_some()
+}
+
+async fn stores_of(database: &DatabaseConnection, period: &Arguments) -> Result<BTreeSet<StoreId>, ReportError> {
+    Ok(summed(database, period, "store", false).await?.keys().filter_map(|code| code.parse().ok()).collect())
+}
+
+/// The sums of the stores that sold in this period and in the other.
+async fn in_both(
+    database: &DatabaseConnection,
+    period: &Arguments,
+    [own, others]: [&BTreeSet<StoreId>; 2],
+    by: &str,
+) -> Result<BTreeMap<String, Sold>, ReportError> {
+    let (both, rest): (Vec<_>, Vec<_>) = own.iter().cloned().partition(|store| others.contains(store));
+    if both.is_empty() {
+        Ok(BTreeMap::new())
+    } else if period.allowed.is_all() && period.store.is_none() && rest.len() <= both.len() {
+        summed_without(database, period, Stores(rest), by, by == "product").await
+    } else {
+        summed(database, &Arguments { allowed: Stores(both), ..period.clone() }, by, by == "product").await
+    }
+}
+
 fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
     Box::pin(async move {
         let by = COMPARE.by.iter().find(|by| Some(**by) == arguments.by.as_deref()).unwrap_or(&COMPARE.by[0]);
@@ -50,26 +76,20 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             Some(to) => to,
             None => newest_day(database, arguments).await?.or(arguments.from).unwrap_or_default(),
         };
-        let mut now = Arguments { from: arguments.from.or(Some(to)), to: Some(to), ..arguments.clone() };
+        let now = Arguments { from: arguments.from.or(Some(to)), to: Some(to), ..arguments.clone() };
         let distance = distance(&now).unwrap_or(YEAR);
         let earlier = |day: Option<NaiveDate>| day.map(|day| day.checked_sub_signed(distance).unwrap_or(day));
-        let mut before = Arguments { from: earlier(now.from), to: earlier(now.to), ..now.clone() };
-        let mut has_stores = true;
-        if arguments.chosen(LIKE_FOR_LIKE.name).is_some() {
-            let (these, those) =
-                (summed(database, &now, "store", false).await?, summed(database, &before, "store", false).await?);
-            let both: Vec<StoreId> =
-                these.keys().filter(|store| those.contains_key(*store)).filter_map(|it| it.parse().ok()).collect();
-            // An empty list would mean the whole chain.
-            has_stores = !both.is_empty();
-            if has_stores {
-                (now.allowed, before.allowed) = (Stores(both.clone()), Stores(both));
-            }
-        }
+        let before = Arguments { from: earlier(now.from), to: earlier(now.to), ..now.clone() };
+        let periods = if is_like_for_like(arguments) {
+            let (these, those) = try_join!(stores_of(database, &now), stores_of(database, &before))?;
+            try_join!(in_both(database, &now, [&these, &those], by), in_both(database, &before, [&those, &these], by))?
+        } else {
+            try_join!(summed(database, &now, by, *by == "product"), summed(database, &before, by, *by == "product"))?
+        };
         // Receipts or lines, and net sales, of both periods.
         let (mut all, mut names) = (BTreeMap::<String, [(i64, i64); 2]>::new(), HashMap::new());
-        for (nth, period) in [&now, &before].into_iter().enumerate().filter(|_| has_stores) {
-            for (key, sold) in summed(database, period, by, *by == "product").await? {
+        for (nth, period) in [periods.0, periods.1].into_iter().enumerate() {
+            for (key, sold) in period {
                 names.entry(key.clone()).or_insert(sold.name);
                 let day = key.parse::<NaiveDate>().ok().filter(|_| *by == "day" && nth == 1);
                 all.entry(day.map_or(key, |day| (day + distance).to_string())).or_default()[nth] =

@@ -42,7 +42,7 @@ const COSTS: [(&str, &str, &str, &str); 8] = [
     ("audit", "audit", "TRUE", "1"),
     ("shifts", "shift", "TRUE", "CASE WHEN totals IS NULL THEN 3 ELSE 1 END"),
     ("cash", "shift", "TRUE", "5"),
-    ("reconcile", "sales_store", "TRUE", "10 + receipts / 4"),
+    ("reconcile", "sales_store", "TRUE", "10 + receipts / 3"),
     ("four_way", "sales_store", "TRUE", "5 + receipts / 20"),
 ];
 

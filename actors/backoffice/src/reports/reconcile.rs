@@ -84,9 +84,7 @@ async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i6
             .limit(PAGE_ROWS)
             .all(database)
             .await?;
-        if page.is_empty() {
-            break;
-        }
+        let is_last = (page.len() as u64) < PAGE_ROWS;
         for row in page {
             let before = match last {
                 Some(last) => last,
@@ -105,6 +103,9 @@ async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i6
                 }
                 Err(error) => wrong(error.to_string()),
             }
+        }
+        if is_last {
+            break;
         }
     }
     let totals: ShiftTotals = read_of(shift, shift.totals.as_deref().unwrap_or_default())?;

@@ -1,24 +1,26 @@
 //! One row per shift: receipts, turnover and cash. An open shift shows the receipts received so far.
 
+use std::collections::HashMap;
+
 use futures_util::future::BoxFuture;
 use messages::v1::document::ShiftTotals;
-use migrations::entity::receipt::{Column as ReceiptColumn, Entity as Receipt};
-use migrations::entity::shift;
-use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
+use sea_orm::sea_query::{Expr, Query};
+use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, ExprTrait};
 use web::report::{Column, Table};
 
-use super::rows::{local_ms, of_shifts, read_of, shifts};
+use super::rows::{local_ms, of_shifts, read_of, shifts, within};
 use super::{Arguments, Report, ReportError};
 
 pub const SHIFTS: Report = Report { name: "shifts", by: &[], takes: &[], run };
 
 fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
     Box::pin(async move {
-        let mut rows = Vec::new();
-        for shift in shifts(database, arguments, Condition::all()).await? {
+        let (mut rows, shifts) = (Vec::new(), shifts(database, arguments, Condition::all()).await?);
+        let mut open = so_far(database, arguments).await?;
+        for shift in shifts {
             let figures = match &shift.totals {
                 Some(body) => closed(&read_of(&shift, body)?),
-                None => so_far(database, &shift).await?,
+                None => open.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default(),
             };
             rows.push((shift, figures));
         }
@@ -70,21 +72,28 @@ fn closed(totals: &ShiftTotals) -> Figures {
     }
 }
 
-async fn so_far(database: &DatabaseConnection, shift: &shift::Model) -> Result<Figures, ReportError> {
-    let kinds: Vec<(String, i64, i64)> = Receipt::find()
-        .select_only()
-        .column(ReceiptColumn::Kind)
-        .column_as(ReceiptColumn::Uid.count(), "receipts")
-        .column_as(ReceiptColumn::Total.sum().cast_as("BIGINT"), "total")
-        .filter(ReceiptColumn::Store.eq(shift.store.as_str()))
-        .filter(ReceiptColumn::Till.eq(shift.till))
-        .filter(ReceiptColumn::Shift.eq(shift.shift))
-        .group_by(ReceiptColumn::Kind)
-        .into_tuple()
-        .all(database)
-        .await?;
-    let mut figures = Figures::default();
-    for (kind, count, total) in kinds {
+/// The receipts received so far of each open shift, by its store, till and number.
+async fn so_far(
+    database: &DatabaseConnection,
+    arguments: &Arguments,
+) -> Result<HashMap<(String, i64, i64), Figures>, ReportError> {
+    let mut open = Query::select();
+    open.columns(["store", "till", "shift"])
+        .from("shift")
+        .cond_where(within(arguments).add(Expr::cust("totals IS NULL")));
+    let mut select = Query::select();
+    select
+        .columns(["store", "till", "shift", "kind"])
+        .expr(Expr::cust("COUNT(*), CAST(SUM(total) AS BIGINT)"))
+        .from("receipt");
+    select
+        .and_where(Expr::tuple(["store", "till", "shift"].map(Expr::col)).in_subquery(open))
+        .group_by_columns(["store", "till", "shift", "kind"]);
+    let mut all = HashMap::new();
+    for row in database.query_all(&select).await? {
+        let (store, till, shift, kind, count, total): (String, i64, i64, String, i64, i64) =
+            row.try_get_many_by_index()?;
+        let figures: &mut Figures = all.entry((store, till, shift)).or_default();
         match kind.as_str() {
             "sale" => (figures.receipts, figures.sales) = (figures.receipts + count, total),
             "return" => (figures.receipts, figures.returns) = (figures.receipts + count, total),
@@ -92,5 +101,5 @@ async fn so_far(database: &DatabaseConnection, shift: &shift::Model) -> Result<F
             _ => {}
         }
     }
-    Ok(figures)
+    Ok(all)
 }

@@ -3,11 +3,15 @@
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
+use futures_util::future::try_join_all;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::ITEMS;
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, DbErr, ExprTrait};
+use sea_orm::{
+    Condition, ConnectionTrait, DatabaseConnection, DbBackend, DbErr, ExprTrait, IsolationLevel, TransactionTrait,
+};
 use serde::Deserialize;
+use web::rights::Stores;
 
 use super::rows::{not_too_many, within};
 use super::{Arguments, ReportError};
@@ -86,7 +90,7 @@ impl Sold {
 
 /// Hours are two digits, and rates are the numbers that they are stored as. Without `is_named`, names are empty.
 pub(crate) async fn summed(
-    database: &DatabaseConnection,
+    database: &impl ConnectionTrait,
     arguments: &Arguments,
     by: &str,
     is_named: bool,
@@ -115,17 +119,52 @@ pub(crate) async fn summed(
             parts.push(("sales_chain", columns, "key", on(chained).add(Expr::col("summed_by").eq(of))));
         }
     }
-    let mut all = BTreeMap::<String, Sold>::new();
+    let mut selects = Vec::new();
     for (table, columns, group, condition) in parts {
         let mut select = Query::select();
         select.expr(Expr::cust(columns)).from(table).cond_where(condition).add_group_by([Expr::cust(group)]);
-        for row in not_too_many(database.query_all(select.limit(ROWS_MAX as u64 + 1)).await?, ROWS_MAX)? {
+        selects.push(select.limit(ROWS_MAX as u64 + 1).take());
+    }
+    let mut all = BTreeMap::<String, Sold>::new();
+    for rows in try_join_all(selects.iter().map(|select| database.query_all(select))).await? {
+        for row in not_too_many(rows, ROWS_MAX)? {
             let (key, name, counted, sales, returns, vat): Row = row.try_get_many_by_index()?;
             let key = if by == "hour" { format!("{key:0>2}") } else { key };
             all.entry(key).or_default().add(Sold { name, counted, sales, returns, vat });
         }
     }
     Ok(if by == "group" { grouped(database, all).await? } else { all })
+}
+
+/// Like [`summed`] for the whole chain without these stores, which is much quicker than adding up all the others.
+pub(crate) async fn summed_without(
+    database: &DatabaseConnection,
+    arguments: &Arguments,
+    stores: Stores,
+    by: &str,
+    is_named: bool,
+) -> Result<BTreeMap<String, Sold>, ReportError> {
+    // Both sums must be of one moment. A transaction of SQLite always is.
+    let isolation = (database.get_database_backend() == DbBackend::Postgres).then_some(IsolationLevel::RepeatableRead);
+    let (snapshot, exact) =
+        (database.begin_with_config(isolation, None).await?, Arguments { may_lag: false, ..arguments.clone() });
+    let mut all = summed(&snapshot, &exact, by, is_named).await?;
+    if !stores.0.is_empty() {
+        for (key, Sold { counted, sales, returns, vat, .. }) in
+            summed(&snapshot, &Arguments { allowed: stores, ..exact }, by, false).await?
+        {
+            all.entry(key).or_default().add(Sold {
+                name: String::new(),
+                counted: -counted,
+                sales: -sales,
+                returns: -returns,
+                vat: -vat,
+            });
+        }
+    }
+    snapshot.commit().await?;
+    all.retain(|_, it| [it.counted, it.sales, it.returns] != [0; 3]);
+    Ok(all)
 }
 
 #[derive(Default)]
@@ -138,7 +177,7 @@ pub(crate) struct Days {
 }
 
 /// Empty unless the report is of the whole chain.
-pub(crate) async fn days(database: &DatabaseConnection, arguments: &Arguments, by: &str) -> Result<Days, DbErr> {
+pub(crate) async fn days(database: &impl ConnectionTrait, arguments: &Arguments, by: &str) -> Result<Days, DbErr> {
     let mut days = Days::default();
     if arguments.store.is_some() || !arguments.allowed.is_all() {
         return Ok(days);
@@ -162,7 +201,7 @@ pub(crate) async fn days(database: &DatabaseConnection, arguments: &Arguments, b
 
 /// By the group that each item has in the catalogue now; the key is empty for an item without one.
 async fn grouped(
-    database: &DatabaseConnection,
+    database: &impl ConnectionTrait,
     items: BTreeMap<String, Sold>,
 ) -> Result<BTreeMap<String, Sold>, DbErr> {
     #[derive(Deserialize)]
