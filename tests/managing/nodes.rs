@@ -72,7 +72,7 @@ fn an_administrator_at_the_head_office_gives_orders_to_a_till_of_their_store() {
         assert_eq!(trace.matches("Stored").count(), 2, "{trace}");
         let steps = between(&trace, "Receipt opened", "</table>");
         assert!(["Line voided", "Discount given", "Receipt closed"].iter().all(|step| steps.contains(step)), "{steps}");
-        assert!(!steps.contains("Chocolate"), "{steps}");
+        assert!(steps.contains("#1 Milk × 2 = 179.80") && !steps.contains("Chocolate"), "{steps}");
         let numbers = journal.lines().skip(1).map(|row| row.split(',').next().and_then(|it| it.parse::<usize>().ok()));
         assert!(
             journal.contains("Chocolate") && numbers.zip(1..).all(|(number, nth)| number == Some(nth)),

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use domain::journal::Entry;
 use domain::reason::ReasonKind;
+use domain::receipt::{Event, Line};
 use fleet::wire::Content::{Number, Text, Time, Word};
 use fleet::wire::{Act, Grid, Outcome, Refused, Report, TillFacts};
 use futures_util::future::BoxFuture;
@@ -13,7 +14,7 @@ use messages::v1::view::TillView;
 use migrations::database::Database;
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
-use till::{RemoteOrder, records};
+use till::{Record, RemoteOrder, records};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -51,10 +52,9 @@ fn facts(view: &TillView) -> TillFacts {
     }
 }
 
-fn listed(title: &str, entries: Result<Vec<Entry>, DbErr>) -> Outcome {
+fn listed(title: &str, entries: Result<Vec<Entry>, DbErr>, say: fn(&Record) -> String) -> Outcome {
     let row = |entry: Entry| {
-        let record = records::record(&entry).map(|record| serde_json::json!(record));
-        let mut details = record.map_or_else(|error| error.to_string(), |record| outline(&record));
+        let mut details = records::record(&entry).map_or_else(|error| error.to_string(), |record| say(&record));
         if details.len() > DETAILS_BYTES_MAX {
             details.replace_range(details.floor_char_boundary(DETAILS_BYTES_MAX).., "…");
         }
@@ -62,6 +62,35 @@ fn listed(title: &str, entries: Result<Vec<Entry>, DbErr>) -> Outcome {
     };
     let columns = [("entry", Number), ("at", Time), ("step", Word), ("details", Text)];
     Ok(vec![Grid::new(title, columns, entries.map_err(Refused::failed)?.into_iter().map(row))])
+}
+
+fn in_full(record: &Record) -> String {
+    outline(&serde_json::json!(record))
+}
+
+/// What a manager wants to know of a receipt's step. It has no words, so it suits every language. "#2" is a line.
+fn in_brief(record: &Record) -> String {
+    let Record::Receipt(event) = record else { return String::new() };
+    let added = |line: &Line| format!("#{} {} × {} = {}", line.number, line.name, line.quantity, line.amount);
+    let brief = match event {
+        Event::LinesAdded { lines } => Vec::from_iter(lines.iter().map(added)).join("; "),
+        Event::QuantityChanged { line, quantity, amount, .. }
+        | Event::LinePartVoided { line, quantity, amount, .. } => {
+            format!("#{line} × {quantity} = {amount}")
+        }
+        Event::LineVoided { line } => format!("#{line}"),
+        Event::Discounted(it) => it.line.map(|line| format!("#{line} ")).unwrap_or_default() + &it.reason,
+        Event::PriceChanged { line, price, reason, .. } => format!("#{line} {price} {reason}"),
+        Event::Approved(it) => format!("{} {}", it.approver, it.reason),
+        Event::TerminalAsked(it) => it.amount.to_string(),
+        Event::AccountAsked(it) => it.amount.to_string(),
+        Event::Tendered(it) => it.amount.to_string(),
+        Event::TenderReversed { amount, .. } => amount.to_string(),
+        Event::TerminalRefused { reason } => reason.clone(),
+        Event::Fiscalised { sign: Some(sign) } => sign.number.to_string(),
+        _ => String::new(),
+    };
+    brief.replace(char::is_control, " ")
 }
 
 /// "name: Milk, price: 89.90": the record's plain values, without those that say nothing.
@@ -108,10 +137,14 @@ impl fleet::Local for Till {
                 }
                 Act::Lock => order(RemoteOrder::Lock { by: by.to_owned() }).await,
                 Act::CloseShift { shift } => order(RemoteOrder::CloseShift { shift, by: by.to_owned() }).await,
-                Act::Journal { before, limit } => {
-                    listed("journal", records::journal_before(&self.database, before, limit.min(ENTRIES_MAX)).await)
+                Act::Journal { before, limit } => listed(
+                    "journal",
+                    records::journal_before(&self.database, before, limit.min(ENTRIES_MAX)).await,
+                    in_full,
+                ),
+                Act::Steps { sequence } => {
+                    listed("steps", records::steps(&self.database, sequence, ENTRIES_MAX).await, in_brief)
                 }
-                Act::Steps { sequence } => listed("steps", records::steps(&self.database, sequence, ENTRIES_MAX).await),
                 _ => return None,
             })
         })
