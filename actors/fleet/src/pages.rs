@@ -167,12 +167,13 @@ fn wide(text: impl Into<String>) -> Cell {
 
 pub(crate) fn table(words: &Words, grid: &Grid, offset: FixedOffset) -> Table {
     let title = |prefix: &str, name: &str| words.find(&format!("{prefix}-{name}")).unwrap_or_else(|| name.to_owned());
-    let cell = |(at, (_, content)): (usize, &(String, Content)), row: &Vec<String>| {
+    let cell = |(at, (name, content)): (usize, &(String, Content)), row: &Vec<String>| {
         let text = row.get(at).map_or("", String::as_str);
         match content {
             Content::Time => Cell::text(moment(words, text.parse().unwrap_or(i64::MAX), offset)),
             Content::Word => Cell::text(words.word(text))
                 .tone(if ["failed", "stuck", "stopped", "paused"].contains(&text) { "bad" } else { "" }),
+            Content::Text if name == "details" => Cell::text(text).tone("wide"),
             Content::Number | Content::Text => wide(text),
         }
     };

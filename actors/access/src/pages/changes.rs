@@ -25,6 +25,8 @@ const ENTRIES_SHOWN: usize = 100;
 const SEARCHED_MAX: usize = 50_000;
 const FIELDS_LISTED: usize = 3;
 const VALUE_CHARS_MAX: usize = 300;
+/// Of a value in the list.
+const LISTED_CHARS_MAX: usize = 60;
 
 /// Each area with the right to read it, whether users who are bound to stores see its entries of the whole chain, and
 /// the route that undoes a change.
@@ -124,7 +126,11 @@ fn plain(words: &Words, field: &str, value: &Value) -> String {
         Value::Array(all) => all.iter().map(|it| plain(words, field, it)).collect::<Vec<_>>().join(", "),
         other => other.to_string().replace('"', ""),
     };
-    text.chars().take(VALUE_CHARS_MAX).collect()
+    cut(&text, VALUE_CHARS_MAX)
+}
+
+fn cut(text: &str, chars_max: usize) -> String {
+    text.chars().take(chars_max).chain(text.chars().nth(chars_max).map(|_| '…')).collect()
 }
 
 /// The label, the old and the new value of each innermost field that differs.
@@ -186,7 +192,9 @@ pub(super) async fn page(page: Reader, query: Query<Filled>) -> Answer {
     let (words, offset, (entries, next)) = (&page.words, *page.clock.now().offset(), search(&page, &query).await?);
     let summary = |entry: &Entry| {
         let all = entry.differences(words);
-        let listed = all.iter().take(FIELDS_LISTED).map(|[label, old, new]| format!("{label}: {old:.60} → {new:.60}"));
+        let listed = all.iter().take(FIELDS_LISTED).map(|[label, old, new]| {
+            format!("{label}: {} → {}", cut(old, LISTED_CHARS_MAX), cut(new, LISTED_CHARS_MAX))
+        });
         let more = all.len().checked_sub(FIELDS_LISTED).filter(|more| *more > 0).map(|more| format!("+{more}"));
         Cell::text(listed.chain(more).collect::<Vec<_>>().join("; ")).tone("wide")
     };

@@ -8,7 +8,7 @@ use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::ViewStores;
 use web::sheet::{ROWS_SHOWN, Section, Sheet};
-use web::table::{Table, TableOf};
+use web::table::{Cell, Table, TableOf};
 use web::texts::Words;
 
 use super::{Answer, EVENTS, draw, moment, node_link, offset, wide};
@@ -24,7 +24,7 @@ pub(super) fn table(words: &Words, events: &[Event], offset: FixedOffset) -> Tab
         .text(words.say("column-event"), |it| words.word(&it.kind))
         .text(words.say("column-subject"), |it| wide(subject(it)))
         .text(words.say("column-who"), |it| it.who.clone())
-        .text(words.say("column-why"), |it| wide(&it.why))
+        .text(words.say("column-why"), |it| Cell::text(&it.why).tone("wide"))
         .or(words.say("nothing"))
 }
 
