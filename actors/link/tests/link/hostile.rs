@@ -161,19 +161,23 @@ fn fault_f17_a_flood_of_rubbish_leaves_memory_and_disk_flat() {
                 join_all((0..AT_ONCE).map(|number| rubbish(&office, address, number))).await;
             }
         };
+        let minute = || chrono::Utc::now().timestamp() as usize / 60;
+        let first_minute = minute();
         // What is on its way at once, on both sides, is a matter of luck; the rest would grow with each round.
         flood(4).await;
         let before = resident_kib();
         flood(ROUNDS).await;
         let grown = resident_kib().saturating_sub(before);
         until("all are gone", async || (office.status().await.strangers == 0, ())).await;
-        let (total, held) = (office.gate.refusals().total(), office.gate.refusals().held());
-        let rows = office.refusals(1).await.len();
+        // A minute has 65 rows at most. The one that has just ended is held until it is saved.
+        let refusals = office.gate.refusals();
+        let held = until("one minute is held", async || (refusals.held() <= 65, refusals.held())).await;
+        office.refusals(1).await;
+        let (total, rows) = (refusals.total(), refusals.newest(1_000).await.unwrap().len());
         println!("flooded: {total} refusals, memory grew by {grown} KiB from {before} KiB, {held} held, {rows} rows");
         assert!(total as usize >= 5 * ROUNDS * AT_ONCE);
         assert!(grown < GROWS_KIB_MAX, "{grown} KiB");
-        // A minute has 65 rows at most; the flood takes two or three.
-        assert!(held <= 65 && rows <= 100);
+        assert!(rows <= 65 * (minute() - first_minute + 1), "{rows} rows");
     });
 }
 
