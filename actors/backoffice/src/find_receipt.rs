@@ -99,10 +99,7 @@ pub async fn find_sale(database: &DatabaseConnection, by: &SaleBy, own: &str) ->
         SaleBy::Uid(uid) => return find(database, uid.0).await,
         SaleBy::Number { store, till, sequence } => {
             let store = store.as_deref().unwrap_or(own);
-            let query = Entity::find()
-                .filter(Column::Store.eq(store))
-                .filter(Column::Till.eq(i64::from(till.0)))
-                .filter(Column::Sequence.eq(i64::try_from(*sequence).unwrap_or(i64::MAX)));
+            let query = Entity::find_by_number(store, till.0, i64::try_from(*sequence).unwrap_or(i64::MAX));
             (query.one(database).await?, format!("receipt {sequence} of {store}/{till}"))
         }
         SaleBy::Fiscal(code) => {

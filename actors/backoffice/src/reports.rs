@@ -45,6 +45,11 @@ pub struct Arguments {
 }
 
 impl Arguments {
+    /// Neither the query nor the reader's rights leave out a store.
+    fn is_whole_chain(&self) -> bool {
+        self.store.is_none() && self.allowed.is_all()
+    }
+
     /// The value of one of [`Report::takes`].
     pub fn chosen(&self, name: &str) -> Option<&str> {
         self.more.get(name).map(String::as_str)

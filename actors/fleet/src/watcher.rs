@@ -38,7 +38,7 @@ const NODE_REPORT: Shape = Shape { key: &["node"], replace: &["heard_ms", "body"
 
 pub(crate) struct Watcher {
     fleet: Fleet,
-    /// Of the lease: this run of this process.
+    /// The name under which this process holds the lease; new at every start.
     holder: String,
     memory: Mutex<Memory>,
 }

@@ -116,9 +116,7 @@ pub(crate) async fn find(reader: &DatabaseConnection, text: &str) -> Result<Opti
     use migrations::entity::receipt::{Column, Entity};
     let numbered = || {
         let (store, till, sequence) = messages::v1::receipt::parse_number(text)?;
-        let of_till =
-            Entity::find().filter(Column::Store.eq(store.as_str())).filter(Column::Till.eq(i64::from(till.0)));
-        Some(of_till.filter(Column::Sequence.eq(sequence.cast_signed())))
+        Some(Entity::find_by_number(store.as_str(), till.0, sequence.cast_signed()))
     };
     let by_uid = text.trim().parse::<uuid::Uuid>().ok().map(|uid| Entity::find().filter(Column::Uid.eq(uid)));
     let Some(query) = by_uid.or_else(numbered) else { return Ok(None) };

@@ -17,7 +17,7 @@ use migrations::entity::till_state;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use sheets::cell::{self, DateOrder};
 use sheets::{Decimals, excerpt};
-use web::address::escaped;
+use web::address::with_query;
 use web::forms::{Field, Filled, Form, Kind, choice, text};
 use web::refusal::Refusal;
 use web::report::{Rows, Table, export};
@@ -103,11 +103,8 @@ async fn complete(page: &Reader, query: &Filled, wanted: &mut Wanted) -> Result<
 
 /// The address of the receipt with this number or uid, if the visitor may see it.
 async fn by_number(page: &Reader, asked: &str) -> Result<Option<String>, DbErr> {
-    let numbered = parse_number(asked).map(|(store, till, sequence)| {
-        let of_till =
-            Entity::find().filter(Column::Store.eq(store.as_str())).filter(Column::Till.eq(i64::from(till.0)));
-        of_till.filter(Column::Sequence.eq(sequence.cast_signed()))
-    });
+    let numbered = parse_number(asked)
+        .map(|(store, till, sequence)| Entity::find_by_number(store.as_str(), till.0, sequence.cast_signed()));
     let by_uid = || asked.parse::<uuid::Uuid>().ok().map(|uid| Entity::find().filter(Column::Uid.eq(uid)));
     let Some(query) = numbered.or_else(by_uid) else { return Ok(None) };
     let row = query.one(&page.reader).await?.filter(|row| page.visitor.stores.has(&row.store));
@@ -190,12 +187,12 @@ pub(crate) async fn page(page: Reader, Query(mut query): Query<Filled>) -> Resul
             let mut found =
                 Section::new(words.say("found")).table_of(words, &table, usize::MAX, &words.say("found-none"), link);
             if let Some(Position { day, before_ms }) = next {
-                let kept = query
-                    .iter()
-                    .filter(|(name, value)| !value.is_empty() && !["day", "before"].contains(&name.as_str()));
-                let kept: String = kept.map(|(name, value)| format!("&{}={}", escaped(name), escaped(value))).collect();
+                let kept = query.iter().filter(|(name, _)| !["day", "before"].contains(&name.as_str()));
+                let (day_text, before) = (day.to_string(), before_ms.to_string());
+                let position = [("day", day_text.as_str()), ("before", before.as_str())];
+                let pairs = position.into_iter().chain(kept.map(|(name, value)| (name.as_str(), value.as_str())));
                 found.note = words.with("searched-until", [("day", words.day(day).into())]);
-                found.next = Some((words.say("search-on"), format!("{PATH}?day={day}&before={before_ms}{kept}")));
+                found.next = Some((words.say("search-on"), with_query(PATH, pairs)));
             }
             Sheet { sections: vec![form, found], ..Sheet::default() }
         }

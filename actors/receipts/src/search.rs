@@ -24,7 +24,7 @@ const FOUND_ENOUGH: usize = 50;
 const WINDOWS: RangeInclusive<u64> = 60..=2_000;
 /// The work of one request, in receipts that are read.
 pub(crate) const PAGE_BUDGET: u64 = 2_500;
-/// A file has no link to go on by.
+/// A file has no next page, so it searches further.
 pub(crate) const FILE_BUDGET: u64 = 20_000;
 /// The queries of a window take as long as reading this many receipts.
 const WINDOW_COST: u64 = 100;

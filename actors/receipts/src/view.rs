@@ -41,9 +41,8 @@ pub(crate) type Number = (String, u32, i64);
 /// The receipt with its stored kind.
 pub(crate) async fn find(page: &Reader, (store, till, sequence): &Number) -> Result<(String, Receipt), Refusal> {
     page.visitor.require_store(store)?;
-    let row =
-        Entity::find().filter(Column::Store.eq(store.replace('\0', "/"))).filter(Column::Till.eq(i64::from(*till)));
-    let row = row.filter(Column::Sequence.eq(*sequence)).one(&page.reader).await.map_err(Refusal::failed)?;
+    let row = Entity::find_by_number(&store.replace('\0', "/"), *till, *sequence);
+    let row = row.one(&page.reader).await.map_err(Refusal::failed)?;
     let row = row.ok_or_else(Refusal::no_such_page)?;
     Ok((row.kind, from_body(&row.body).map_err(Refusal::failed)?))
 }

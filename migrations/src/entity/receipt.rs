@@ -23,3 +23,11 @@ pub struct Model {
     pub fiscal_device: Option<String>,
     pub fiscal_number: Option<i64>,
 }
+
+impl Entity {
+    /// The receipt with this number at this till.
+    pub fn find_by_number(store: &str, till: u32, sequence: i64) -> sea_orm::Select<Entity> {
+        let of_till = Entity::find().filter(Column::Store.eq(store)).filter(Column::Till.eq(i64::from(till)));
+        of_till.filter(Column::Sequence.eq(sequence))
+    }
+}

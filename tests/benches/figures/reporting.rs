@@ -5,8 +5,7 @@ use std::time::Duration;
 use domain::money::Money;
 use fleet::wire::{Report, TillFacts};
 use hq_node::node::HqNode;
-use link::admit::TokenTable;
-use link::apply::{Peer, PeerRole};
+use link::apply::PeerRole;
 use link::frame::{Agreed, Frame, Hello, Pong, Request};
 use link::presence::{Presence, TillLink};
 use link::requests::{NODE_REPORT, TILL_PRESENCE};
@@ -78,8 +77,7 @@ pub(crate) async fn stores(hq: &HqNode, count: u64, tills: u32) -> JoinSet<()> {
     runtime::files::allow_all();
     let (url, mut all) = (hq.pages_url().replace("http", "ws") + "/link", JoinSet::new());
     for name in (0..count).map(|store| format!("S{store}")) {
-        let peer = Peer { name: name.clone(), role: PeerRole::Store };
-        TokenTable::new(hq.database().clone()).add(&peer, TOKEN).await.expect("it is admitted");
+        hq.admit_store(&name.parse().expect("a code"), TOKEN).await.expect("it is admitted");
         all.spawn_local(report(url.clone(), name, tills));
         tokio::time::sleep(Duration::from_millis(HOLD_MS / count)).await;
     }

@@ -62,7 +62,7 @@ async fn in_both(
     let (both, rest): (Vec<_>, Vec<_>) = own.iter().cloned().partition(|store| others.contains(store));
     if both.is_empty() {
         Ok(BTreeMap::new())
-    } else if period.allowed.is_all() && period.store.is_none() && rest.len() <= both.len() {
+    } else if period.is_whole_chain() && rest.len() <= both.len() {
         summed_without(database, period, Stores(rest), by, by == "product").await
     } else {
         summed(database, &Arguments { allowed: Stores(both), ..period.clone() }, by, by == "product").await

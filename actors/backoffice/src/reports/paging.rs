@@ -1,6 +1,6 @@
 //! Cuts a report that lists documents or shifts into pages, so that each is quick however large the chain is.
 //!
-//! A page is a run of stores' days in the order of the report, and never parts one of them.
+//! Pages go by business day, then by store. One store's day is never split across pages.
 
 use chrono::NaiveDate;
 use sea_orm::sea_query::{Expr, Order, Query};

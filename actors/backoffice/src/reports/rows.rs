@@ -55,7 +55,7 @@ pub(super) fn within(arguments: &Arguments) -> Condition {
     let (day, store) = (|| Expr::col("business_day"), Expr::col("store"));
     // Keys begin with the day. Given a list of days, a database goes straight to the store's rows of each.
     let period = arguments.from.zip(arguments.to).filter(|(from, to)| (*to - *from).num_days() < DAYS_LISTED_MAX);
-    let period = period.filter(|_| arguments.store.is_some() || !arguments.allowed.is_all());
+    let period = period.filter(|_| !arguments.is_whole_chain());
     Condition::all()
         .add_option(period.map(|(from, to)| day().is_in(from.iter_days().take_while(|day| *day <= to))))
         .add_option(arguments.from.filter(|_| period.is_none()).map(|from| day().gte(from)))

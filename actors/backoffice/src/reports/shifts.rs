@@ -72,7 +72,7 @@ fn closed(totals: &ShiftTotals) -> Figures {
     }
 }
 
-/// The receipts received so far of each open shift, by its store, till and number.
+/// Running totals of open shifts, keyed by store, till and shift number.
 async fn so_far(
     database: &DatabaseConnection,
     arguments: &Arguments,

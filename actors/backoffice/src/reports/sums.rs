@@ -179,7 +179,7 @@ pub(crate) struct Days {
 /// Empty unless the report is of the whole chain.
 pub(crate) async fn days(database: &impl ConnectionTrait, arguments: &Arguments, by: &str) -> Result<Days, DbErr> {
     let mut days = Days::default();
-    if arguments.store.is_some() || !arguments.allowed.is_all() {
+    if !arguments.is_whole_chain() {
         return Ok(days);
     }
     let counts = "CAST(SUM(receipts) AS BIGINT), (SELECT receipts FROM sales_chain_day c WHERE c.business_day = sales_store.business_day)";
