@@ -7,6 +7,8 @@ mod nodes;
 use std::fs;
 use std::process::ExitCode;
 
+use backups::commands::{BackupArgs, WholeTill, restore};
+use backups::machine::Machine;
 use chrono::TimeDelta;
 use domain::ids::TillId;
 use futures_util::future::join_all;
@@ -20,6 +22,7 @@ use link::settings::LinkSettings;
 use messages::codec::{from_body, to_body};
 use messages::v1::licence::NextShift::{Marked, NeedsSupervisor, Opens, Refused};
 use messages::v1::till::TillCommand;
+use migrations::database::Location;
 use migrations::entity::receipt;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -315,7 +318,9 @@ fn a_head_office_restored_from_yesterday_gives_no_seat_twice_and_stops_no_till()
         let mut chain = Chain::start(Some(terms(1, 4))).await;
         let (near, far) = (chain.store(1, 1).await, chain.store(2, 1).await);
         let root = chain.folder.path().to_owned();
-        migrations::backup::back_up(&root.join("hq"), &root.join("backup")).await.unwrap();
+        let machine =
+            |name: &str| Machine::head_office(root.join(name), Location::File(root.join(name).join("hq.sqlite")));
+        BackupArgs { to: root.join("backup"), backup: None, pg_dump: false }.run(|| Ok(machine("hq"))).await.unwrap();
         chain.pass(TimeDelta::days(1));
         chain.install(terms(2, 5)).await;
         rush(&far, 4).await;
@@ -323,7 +328,7 @@ fn a_head_office_restored_from_yesterday_gives_no_seat_twice_and_stops_no_till()
         near.check_in().await;
         far.set_line(false).await;
 
-        migrations::backup::put_back(&root.join("backup"), &root.join("restored")).unwrap();
+        restore(&machine("restored"), &root.join("backup"), WholeTill::Spared).await.unwrap();
         chain.restart_hq("restored").await;
         near.check_in().await;
         assert_eq!(chain.registry().pool().await.unwrap().terms(), Some(&terms(2, 5)), "a store brings it back");

@@ -40,7 +40,7 @@ fn a_thousand_stores_of_an_earlier_release_have_records_at_the_first_start() {
         for number in 0..1_000 {
             tokens.add(&Peer { name: format!("S{number}"), role: PeerRole::Store }, "a token").await.expect("added");
         }
-        tokens.revoke("S0").await.expect("revoked");
+        link::below::revoke(hq.database(), "S0").await.expect("revoked");
         let logged = count(&hq, "change_log").await;
         hq.shutdown().await;
 

@@ -18,7 +18,7 @@ pub enum OfficeCommand {
     Store(stores::Store),
     /// Manage which nodes may link with a key.
     Node(nodes::Node),
-    /// Copy the data folder while the head office runs.
+    /// Copy the data folder while the head office runs. `backup verify FOLDER` checks a copy.
     Backup(backup::Backup),
     /// Restore a copy while the head office is stopped.
     Restore(backup::Restore),

@@ -38,26 +38,39 @@ use crate::tree::Ground;
 /// One row per feature, in the order of the menu and of `--help`.
 pub fn all() -> Vec<Feature<Ground>> {
     vec![
-        Feature::after_links(trade).commands::<TradeCommand>(),
-        Feature::new(managing::receipts),
-        Feature::after_links(crate::estate::grow),
-        Feature::new(catalogue).commands::<CatalogueCommand>(),
-        Feature::new(|host, ground: &Ground| promotions::grow(host, ground.published.clone()))
+        Feature::after_links(backoffice::RECOVERY, trade).commands::<TradeCommand>(),
+        Feature::new(receipts::RECOVERY, managing::receipts),
+        Feature::after_links(business::RECOVERY, crate::estate::grow),
+        Feature::new(dataserver::RECOVERY, catalogue).commands::<CatalogueCommand>(),
+        Feature::new(promotions::RECOVERY, |host, ground: &Ground| promotions::grow(host, ground.published.clone()))
             .commands::<promotions::commands::Command>(),
-        Feature::new(stock_ledger).commands::<stock::commands::Command>(),
-        Feature::new(accounts).commands::<AccountsCommand>().section::<AccountsPort>("accounts_port"),
-        Feature::new(partners).commands::<ExchangeCommand<AtOffice>>().section::<Partners>("exchange"),
-        Feature::new(crate::registering::grow),
-        Feature::new(crate::owner_pages::settings),
-        Feature::after_links(crate::owner_pages::setup),
-        Feature::new(licensing).commands::<licence::commands::Command>(),
-        Feature::new(managing::dispatch).section::<dispatch::settings::Settings>("dispatch"),
-        Feature::new(managing::listen),
-        Feature::after_links(managing::fleet).commands::<fleet::commands::Command>(),
-        Feature::new(|host, _| access::grow(host))
+        Feature::new(stock::RECOVERY, stock_ledger).commands::<stock::commands::Command>(),
+        Feature::new(processing::RECOVERY, accounts)
+            .commands::<AccountsCommand>()
+            .section::<AccountsPort>("accounts_port"),
+        Feature::new(exchange::RECOVERY, partners)
+            .commands::<ExchangeCommand<AtOffice>>()
+            .section::<Partners>("exchange"),
+        Feature::new(business::RECOVERY, crate::registering::grow),
+        Feature::new(business::RECOVERY, crate::owner_pages::settings),
+        Feature::after_links(business::RECOVERY, crate::owner_pages::setup),
+        Feature::new(licence::RECOVERY, licensing).commands::<licence::commands::Command>(),
+        Feature::new(dispatch::RECOVERY, managing::dispatch).section::<dispatch::settings::Settings>("dispatch"),
+        Feature::new(fleet::RECOVERY, managing::listen),
+        Feature::after_links(fleet::RECOVERY, managing::fleet).commands::<fleet::commands::Command>(),
+        Feature::new(access::RECOVERY, |host, _| access::grow(host))
             .commands::<access::commands::Command>()
             .section::<access::office_users::Settings>("access"),
+        Feature::new(backups::RECOVERY, backups).section::<backups::schedule::Schedule>("backup"),
     ]
+}
+
+/// Of several processes, the one that keeps the accounts is in charge, because only it can redo their actions.
+fn backups(host: &mut Host, ground: &Ground) -> Grown {
+    let accounts = ground.accounts.clone();
+    let is_alone = ground.cluster.is_none();
+    let is_in_charge = Arc::new(move || is_alone || accounts.is_open());
+    backups::grow(host, backups::Ports { name: backups::machine::HEAD_OFFICE.to_owned(), above: None, is_in_charge })
 }
 
 /// `trade/watch` reads the trade for the pages. While it is down they say that their data is out of date.
@@ -150,6 +163,7 @@ impl exchange::commands::Node for AtOffice {
 fn accounts(host: &mut Host, ground: &Ground) -> Grown {
     if ground.settings.does(ProcessRole::Root) {
         accounts_root(host, ground)?;
+        processing::recovery::take_part(host, &ground.accounts);
     }
     let (root, clock) = (ground.accounts.clone(), host.clock.clone());
     host.answer = Arc::new(RootAnswers::new(root.clone(), Some(host.answer.clone())));
@@ -159,6 +173,7 @@ fn accounts(host: &mut Host, ground: &Ground) -> Grown {
         clock,
         tier,
         log: host.database.clone(),
+        trail: host.trail.clone(),
         uploads: processing::pages::Uploads::default(),
     })))
 }

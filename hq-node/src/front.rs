@@ -5,6 +5,7 @@ use actix_web::web::{Data, ServiceConfig};
 use link::enrolment;
 use link::gate::Gate;
 use link::transport::{Acceptor, websocket};
+use runtime::concerns::Concerns;
 use web::doors::{ApiToken, Doors};
 use web::ops::{self, OpsState};
 use web::routes::Limits;
@@ -26,6 +27,7 @@ pub(crate) struct Front {
     pub(crate) acceptor: Acceptor,
     pub(crate) site: Site,
     pub(crate) people: PeopleTable,
+    pub(crate) concerns: Concerns,
 }
 
 impl Front {
@@ -38,7 +40,8 @@ impl Front {
         let machines = self.settings.machines.iter();
         let tokens = machines
             .map(|known| ApiToken::new(&known.machine, &known.token, known.role).bound_to(known.stores.clone()));
-        let doors = Doors::new(self.people.clone(), tokens.collect(), COOKIE, self.is_https());
+        let doors =
+            Doors::new(self.people.clone(), tokens.collect(), COOKIE, self.is_https()).reporting_to(&self.concerns);
         move |config| {
             config.app_data(Data::new(doors.clone()));
             ops::configure(config, self.ops.clone());

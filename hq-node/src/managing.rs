@@ -55,6 +55,7 @@ pub(crate) fn listen(host: &mut Host, ground: &Ground) -> Grown {
     let alarm = |Notice { event, store, lines, data }| Alarm { event, store, lines, data };
     // Processes on different machines may have the same address in `listen`.
     let machine = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
+    let direct = outbox.clone();
     let ports = fleet::Ports {
         name: if cluster.is_some() {
             format!("{OFFICE} {} {}", machine.trim(), ground.settings.listen)
@@ -63,6 +64,7 @@ pub(crate) fn listen(host: &mut Host, ground: &Ground) -> Grown {
         },
         elsewhere: cluster.map(|cluster| Arc::new(move || cluster.links.peers()) as _),
         announce: Some(Arc::new(move |notices| outbox.alarms(&Vec::from_iter(notices.into_iter().map(alarm))))),
+        announce_at_once: Some(Arc::new(move |notice| direct.clone().send_at_once(alarm(notice)).boxed())),
         ..fleet::Ports::default()
     };
     ground.fleet.get_or_init(|| fleet::listen(host, ports));

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use access::sign_in::{self, PeopleTable};
 use anyhow::Context;
-use backoffice::health::answering;
 use dataserver::pages::{Catalogue, Changes};
 use link::admit::{KeysAndTokens, TokenTable};
 use link::apply::{Peer, PeerRole};
@@ -21,6 +20,7 @@ use processing::machine::root::Root;
 use program::feature::Feature;
 use runtime::clock::Clock;
 use runtime::node::Node;
+use web::client::TrustedProxies;
 use web::ops::{OpsState, OpsToken};
 use web::rights::Role;
 use web::server::{Routes, Serve};
@@ -94,20 +94,29 @@ impl HqNode {
             None => OpsToken::random(),
         };
         let ops = OpsState::new(node.clone(), ops_token, |registry| fleet::register_metrics(&parts.site, registry));
-        let ops = ops.needing(answering(&database));
+        let ops = ops.needing(parts.storage.need());
         let browsers = tls.as_ref().map(|tls| tls.browsers.clone());
         let site = match browsers.clone() {
-            Some(browsers) => parts.site.with_pages(access::trust_pages(browsers)),
+            Some(browsers) => parts.site.with_pages(access::trust_pages(browsers, node.concerns())),
             None => parts.site.clone(),
         };
         let people = PeopleTable::new(database.clone());
-        let front = Front { settings: settings.clone(), ops, gate, acceptor: parts.acceptor.clone(), site, people };
+        let front = Front {
+            settings: settings.clone(),
+            ops,
+            gate,
+            acceptor: parts.acceptor.clone(),
+            site,
+            people,
+            concerns: node.concerns().clone(),
+        };
         let routes = Routes::new(front.clone().routes());
         let serve = Serve {
             address: settings.listen.clone(),
             tls: tls.map(|tls| tls.config),
             plain_on_loopback: settings.link.plain_on_loopback,
             https: front.is_https(),
+            proxies: TrustedProxies::new(&settings.link.trusted_proxies),
             threads: HTTP_THREADS,
             routes: routes.clone(),
         };

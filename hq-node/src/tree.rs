@@ -5,6 +5,7 @@
 //! | --- | --- | --- |
 //! | `http/server` | pages, interfaces, operations, and what the stores' links go through | restarted at the same address |
 //! | `database/disk` | warns when the disk is nearly full | restarted |
+//! | `database/writes` | raises an alarm when nothing can be stored | restarted |
 //! | `database/months` | on PostgreSQL: creates table partitions for coming months | restarted; it works well ahead |
 //! | `database/directory` | keeps the records of stores and tills in memory | restarted; pages show the last ones |
 //! | `processes/bells` | tells the other processes about new datasets | restarted; gateways notice on their own |
@@ -41,6 +42,8 @@ use processing::keeper::Door;
 use processing::machine::root::Root;
 use program::directory::DirectoryCache;
 use program::feature::{Feature, Host, housekeeping};
+use program::recovery::{self, RestoreSteps, TrailWriter};
+use program::storage::StorageCheck;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
 use runtime::reference::ActorRef;
@@ -93,6 +96,7 @@ pub struct Parts {
     pub accounts: Door<Root>,
     pub site: Site,
     pub records: Records,
+    pub storage: StorageCheck,
 }
 
 /// `admit` decides which stores may link. Fails if NATS cannot be reached or a feature cannot be set up.
@@ -122,6 +126,9 @@ pub async fn tree(
     let directory = DirectoryCache::open(datasets.clone()).await?;
     let clock = clock.following(directory.subscribe());
     let mut host = Host {
+        trail: TrailWriter::new(database.clone()),
+        restore_steps: RestoreSteps::default(),
+        recoveries: Vec::new(),
         tree: Tree::new(me().name),
         folder: settings.data.clone(),
         database: database.clone(),
@@ -135,13 +142,14 @@ pub async fn tree(
         clock,
     };
     let http = web::server::grow(&mut host.tree);
-    housekeeping(&mut host.tree, &settings.data, database);
+    recovery::datasets::take_part(&host, &DATASETS, ground.published.clone());
+    let storage = housekeeping(&mut host.tree, &settings.data, database);
     host.tree.child(host.directory.follower(&host.datasets_changed));
     let (links, site) = host.grow(&settings.name, features, &ground, |host| links(host, &ground, admit))?;
     let records = Records::new(&host, ground.published.clone());
     // The first page after an upgrade already has the whole list of stores.
     register(&records, &known_nodes(database.clone(), Arc::default()).await?).await?;
-    Ok((host.tree, Parts { http, acceptor: links.reference(), accounts: ground.accounts, site, records }))
+    Ok((host.tree, Parts { http, acceptor: links.reference(), accounts: ground.accounts, site, records, storage }))
 }
 
 fn links(host: &mut Host, ground: &Ground, admit: Arc<dyn Admit>) -> ChildRef<Downlinks> {

@@ -1,13 +1,19 @@
 //! The log of changes: who changed what, from what to what. A feature writes it in the transaction of its change.
 
+use std::collections::BTreeMap;
+
 use sea_orm::{DatabaseTransaction, DbErr, Value as SqlValue};
 use serde_json::{Map, Value, json};
 use uuid::Uuid;
 
 use crate::bulk::{self, Shape};
+use crate::trail::{self, Action, Redo};
 
 /// Stands for a value whose name ends in `_hash`.
 pub const HIDDEN: &str = "••••";
+
+/// Of the changes of one call, the trail lists this many and counts the rest.
+const LISTED_MAX: usize = 50;
 
 #[derive(Clone, Debug, Default)]
 pub struct Change {
@@ -22,6 +28,8 @@ pub struct Change {
     pub action: &'static str,
     /// For each field that differs, its old and its new value.
     pub fields: Map<String, Value>,
+    /// How a restore does it again. It goes to the trail alone, so it may hold what the log hides.
+    pub redo: Option<Redo>,
 }
 
 impl Change {
@@ -39,7 +47,20 @@ impl Change {
         };
         let name = after["name"].as_str().or(before["name"].as_str()).unwrap_or_default().to_owned();
         let fields = names.filter(|name| before[name] != after[name]).map(field).collect();
-        Change { area, subject: subject.to_owned(), name, store: String::new(), action, fields }
+        Change { area, subject: subject.to_owned(), name, store: String::new(), action, fields, redo: None }
+    }
+
+    #[must_use]
+    pub fn redone_by(self, redo: Redo) -> Change {
+        Change { redo: Some(redo), ..self }
+    }
+
+    fn as_action(&self, who: &str) -> Action {
+        let subject = format!("{} {}", self.subject, self.name);
+        let details =
+            Vec::from_iter(self.fields.iter().filter_map(|(name, values)| described(name, values))).join("; ");
+        let action = Action::new(self.area, self.action, subject.trim()).by(who).with_details(&details);
+        Action { redo: self.redo.clone(), ..action }
     }
 
     /// The same for a record with a list `stores`. The change is a store's if that was its only one, before and after.
@@ -51,7 +72,23 @@ impl Change {
     }
 }
 
-/// A change in which nothing differs is left out. `who` is empty for a command or a partner's file.
+/// Says "price: 3.49 → 4.99", or nothing for a field that was empty and still is.
+fn described(name: &str, values: &Value) -> Option<String> {
+    let plain = |value: &Value| match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        other => other.to_string().replace('"', "").trim_matches(['[', ']']).to_owned(),
+    };
+    match (plain(&values[0]).as_str(), plain(&values[1]).as_str()) {
+        ("", "") => None,
+        ("", new) => Some(format!("{name}: {new}")),
+        (old, "") => Some(format!("{name}: {old} → –")),
+        (old, new) => Some(format!("{name}: {old} → {new}")),
+    }
+}
+
+/// Writes to the log and to the trail. A change in which nothing differs is left out. `who` is empty for a command or a
+/// partner's file.
 pub async fn write(
     transaction: &DatabaseTransaction,
     who: &str,
@@ -59,12 +96,21 @@ pub async fn write(
     changes: impl IntoIterator<Item = Change>,
 ) -> Result<(), DbErr> {
     let mut rows: Vec<SqlValue> = Vec::new();
-    for Change { area, subject, name, store, action, fields } in changes {
-        if action != "changed" || !fields.is_empty() {
-            rows.extend([Uuid::now_v7().simple().to_string().into(), at_ms.into()]);
-            let texts = [who, area, &subject, &name, &store, action, &Value::Object(fields).to_string()];
-            rows.extend(texts.map(|text| crate::storable(text.into())));
+    let mut counted: BTreeMap<&str, usize> = BTreeMap::new();
+    let changes = Vec::from_iter(changes.into_iter().filter(|it| it.action != "changed" || !it.fields.is_empty()));
+    for (nth, change) in changes.into_iter().enumerate() {
+        if nth < LISTED_MAX || change.redo.is_some() {
+            trail::write(transaction, &change.as_action(who)).await?;
+        } else {
+            *counted.entry(change.area).or_default() += 1;
         }
+        let Change { area, subject, name, store, action, fields, .. } = change;
+        rows.extend([Uuid::now_v7().simple().to_string().into(), at_ms.into()]);
+        let texts = [who, area, &subject, &name, &store, action, &Value::Object(fields).to_string()];
+        rows.extend(texts.map(|text| crate::storable(text.into())));
+    }
+    for (area, count) in counted {
+        trail::write(transaction, &Action::new(area, "more_of_the_same", &count.to_string()).by(who)).await?;
     }
     bulk::write(transaction, &CHANGE_LOG, rows).await
 }

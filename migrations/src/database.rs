@@ -165,9 +165,10 @@ impl Database {
         Ok(Database { writer: pool.clone(), reader: pool })
     }
 
-    /// Check that the database answers, for the readiness check.
-    pub async fn answers(&self) -> Result<(), DbErr> {
-        self.reader.execute_unprepared("SELECT version FROM seaql_migrations LIMIT 1").await.map(drop)
+    /// Checks that a server's database takes a write.
+    pub async fn takes_writes(&self) -> Result<(), DbErr> {
+        // SQLite skips the write of a value that has not changed.
+        crate::node_settings::write(&self.writer, "write_check", &rand::random::<u32>()).await
     }
 
     /// Begin a write transaction. It takes the write lock at once, so that it cannot fail on the lock half-way.

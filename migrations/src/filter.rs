@@ -1,6 +1,8 @@
 //! The condition of a search whose parts depend on what was asked for. Values are always bound.
 
-use sea_orm::Value;
+use sea_orm::{ConnectionTrait, DbBackend, Value};
+
+const SEARCH_CHARS_MAX: usize = 200;
 
 #[derive(Debug)]
 pub struct Filter {
@@ -34,18 +36,25 @@ impl Filter {
         self.sql += &format!(" AND {column} IN ({})", places.join(", "));
     }
 
-    /// One of the columns has `text` in it. SQLite folds only Latin letters, so other alphabets are tried as typed, in
-    /// lower case and with a capital.
-    pub fn contains(&mut self, columns: &[&str], text: &str) {
-        let (lower, mut tests) = (text.to_lowercase(), Vec::new());
-        let capital: String = lower.chars().take(1).flat_map(char::to_uppercase).chain(lower.chars().skip(1)).collect();
-        let forms = if text.is_ascii() { vec![lower] } else { vec![lower, capital, text.to_owned()] };
-        for form in forms.into_iter().filter(|form| !form.is_empty()) {
-            let place = self.bind(format!("%{}%", form.replace('!', "!!").replace('%', "!%").replace('_', "!_")));
-            tests.extend(columns.iter().map(|column| format!("LOWER({column}) LIKE LOWER({place}) ESCAPE '!'")));
+    /// One of the columns has the first 200 characters of `text` in it, in any case and with any kind of apostrophe.
+    /// SQLite folds only Latin letters and PostgreSQL goes by its locale, so the pattern spells out each letter's forms.
+    pub fn contains(&mut self, db: &impl ConnectionTrait, columns: &[&str], text: &str) {
+        if text.is_empty() {
+            return;
         }
-        if !tests.is_empty() {
-            self.sql += &format!(" AND ({})", tests.join(" OR "));
-        }
+        let is_sqlite = db.get_database_backend() == DbBackend::Sqlite;
+        let class = |letter: char| match letter {
+            '^' | ']' | '\\' if is_sqlite => letter.to_string(),
+            '^' | ']' | '\\' => format!("\\{letter}"),
+            '\'' | '’' | '‘' | 'ʼ' | '`' => "['’‘ʼ`]".to_owned(),
+            'е' | 'Е' | 'ё' | 'Ё' => "[еЕёЁ]".to_owned(),
+            _ if letter.is_alphabetic() => format!("[{letter}{}{}]", letter.to_lowercase(), letter.to_uppercase()),
+            _ => format!("[{letter}]"),
+        };
+        let pattern: String = text.chars().take(SEARCH_CHARS_MAX).map(class).collect();
+        let operator = if is_sqlite { "GLOB" } else { "~" };
+        let place = self.bind(if is_sqlite { format!("*{pattern}*") } else { pattern });
+        let tests = Vec::from_iter(columns.iter().map(|column| format!("{column} {operator} {place}")));
+        self.sql += &format!(" AND ({})", tests.join(" OR "));
     }
 }

@@ -8,7 +8,7 @@
 pub mod backup;
 pub mod bulk;
 pub mod changes;
-pub mod copies;
+pub mod counters;
 pub mod database;
 mod ddl;
 pub mod entity;
@@ -50,12 +50,16 @@ pub mod m20261226_sales_days;
 pub mod m20261226_stock;
 pub mod m20261226_tickets;
 pub mod m20261227_business;
+pub mod m20261227_guards;
 pub mod m20261227_office_users;
 pub mod m20261227_revocations;
 pub mod m20261227_taxes;
+pub mod m20261227_trail;
 pub mod months;
+pub mod node_settings;
 #[cfg(feature = "scratch")]
 pub mod scratch;
+pub mod trail;
 pub mod writes;
 
 use sea_orm::{ConnectionTrait, QueryResult, Statement, TryGetableMany};
@@ -153,6 +157,8 @@ impl MigratorTrait for ServerMigrator {
             Box::new(m20261227_revocations::Migration),
             Box::new(m20261227_office_users::Migration),
             Box::new(m20261227_taxes::Migration),
+            Box::new(m20261227_trail::Migration),
+            Box::new(m20261227_guards::Migration),
         ]
     }
 }

@@ -89,20 +89,6 @@ fn cols() -> [String; 3] {
     ["b", "c", "d"].map(str::to_owned)
 }
 
-#[tokio::test]
-async fn a_backup_leaves_out_logs_and_what_an_earlier_one_replaced() {
-    let folder = tempfile::tempdir().unwrap();
-    let (data, copy) = (folder.path().join("data"), folder.path().join("copy"));
-    std::fs::create_dir_all(data.join("replaced-1")).unwrap();
-    Database::open_sqlite::<Whole>(&data.join("node.sqlite")).await.unwrap().close().await.unwrap();
-    for file in ["key.pem", "till.log", "till.log.1", "replaced-1/node.sqlite"] {
-        std::fs::write(data.join(file), "text").unwrap();
-    }
-    assert_eq!(backup::back_up(&data, &copy).await.unwrap(), 2);
-    assert!(copy.join("node.sqlite").is_file() && copy.join("key.pem").is_file());
-    assert_eq!(backup::put_back(&copy, &data).unwrap(), Some(data.join("replaced-2")));
-}
-
 struct FirstAccounts;
 
 impl MigratorTrait for FirstAccounts {

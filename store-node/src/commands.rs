@@ -56,7 +56,7 @@ pub enum MachineCommand {
     Enrol(enrol::Enrol),
     /// Manage which tills may link to this store's server with a key.
     Node(nodes::Node),
-    /// Copy the databases of this machine while it runs.
+    /// Copy the databases of this machine while it runs. `backup verify FOLDER` checks a copy.
     Backup(backup::Backup),
     /// Restore a copy while this machine's nodes are stopped.
     Restore(backup::Restore),
@@ -79,7 +79,7 @@ impl Run for MachineCommand {
             MachineCommand::Enrol(command) => enrol::run(command).await,
             MachineCommand::Node(command) => nodes::run(command).await,
             MachineCommand::Backup(command) => backup::back_up(command).await,
-            MachineCommand::Restore(command) => backup::restore(command),
+            MachineCommand::Restore(command) => backup::restore(command).await,
             MachineCommand::Replay(arguments) => return Ok(replay::run(arguments).await),
         }?;
         Ok(ExitCode::SUCCESS)

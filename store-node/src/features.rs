@@ -15,6 +15,7 @@ use migrations::ServerMigrator;
 use migrations::database::{Database, Location};
 use program::directory::recorded_clock;
 use program::feature::{Feature, Grown, Host, Links};
+use program::recovery::Recovery;
 use runtime::spec::Strategy;
 use scales::ScalesGround;
 use scales::pages::Shelves;
@@ -25,26 +26,38 @@ use crate::{catering, managing, nodes, settings, ticketing};
 /// One row per feature, in the order of the menu and of `--help`.
 pub fn all() -> Vec<Feature<Ground>> {
     vec![
-        Feature::new(accounts),
-        Feature::new(|host, ground: &Ground| promotions::store::grow(host, ground.above.clone())),
-        Feature::new(catering::restaurant),
-        Feature::new(catering::printing).section::<print::remote::Settings>("print"),
-        Feature::new(ticketing::server).section::<tickets::tree::Settings>("tickets"),
-        Feature::after_links(scales),
-        Feature::after_links(business_days),
-        Feature::new(sales),
-        Feature::new(|host, _| receipts::grow(host, till::receipt_text::plain, None)),
-        Feature::new(|_, ground: &Ground| stock::grow_at_store(ground.above.clone())),
+        Feature::new(processing::STORE_RECOVERY, accounts),
+        Feature::new(Recovery::stateless("promotions"), |host, ground: &Ground| {
+            promotions::store::grow(host, ground.above.clone())
+        }),
+        Feature::new(restaurant::RECOVERY, catering::restaurant),
+        Feature::new(print::RECOVERY, catering::printing).section::<print::remote::Settings>("print"),
+        Feature::new(tickets::RECOVERY, ticketing::server).section::<tickets::tree::Settings>("tickets"),
+        Feature::after_links(scales::RECOVERY, scales),
+        Feature::after_links(backoffice::DAYS_RECOVERY, business_days),
+        Feature::new(backoffice::RECOVERY, sales),
+        Feature::new(receipts::RECOVERY, |host, _| receipts::grow(host, till::receipt_text::plain, None)),
+        Feature::new(stock::STORE_RECOVERY, |_, ground: &Ground| stock::grow_at_store(ground.above.clone())),
         // Its section is read by the line to the head office and by the exchange.
-        Feature::new(|_, _| Ok(None)).section::<CatalogueSettings>("catalogue"),
-        Feature::new(partners).commands::<ExchangeCommand<AtStore>>().section::<Partners>("exchange"),
-        Feature::new(|host, ground: &Ground| business::registering::zone::grow_at_store(host, ground.above.clone())),
-        Feature::new(licensing),
-        Feature::after_links(managing::joining::admit),
-        Feature::new(managing::store::listen),
-        Feature::after_links(managing::store::fleet),
-        Feature::new(|host, ground: &Ground| access::grow_at_store(host, ground.above.clone())),
+        Feature::new(dataserver::STORE_RECOVERY, |_, _| Ok(None)).section::<CatalogueSettings>("catalogue"),
+        Feature::new(exchange::RECOVERY, partners)
+            .commands::<ExchangeCommand<AtStore>>()
+            .section::<Partners>("exchange"),
+        Feature::new(Recovery::stateless("business"), |host, ground: &Ground| {
+            business::registering::zone::grow_at_store(host, ground.above.clone())
+        }),
+        Feature::new(licence::RECOVERY, licensing),
+        Feature::after_links(Recovery::stateless("business"), managing::joining::admit),
+        Feature::new(fleet::RECOVERY, managing::store::listen),
+        Feature::after_links(fleet::RECOVERY, managing::store::fleet),
+        Feature::new(access::RECOVERY, |host, ground: &Ground| access::grow_at_store(host, ground.above.clone())),
+        Feature::new(backups::RECOVERY, backups).section::<backups::schedule::Schedule>("backup"),
     ]
+}
+
+fn backups(host: &mut Host, ground: &Ground) -> Grown {
+    let name = ground.parts.store.to_string();
+    backups::grow(host, backups::Ports { name, above: Some(ground.above.clone()), is_in_charge: Arc::new(|| true) })
 }
 
 fn accounts(host: &mut Host, ground: &Ground) -> Grown {

@@ -9,7 +9,6 @@ use std::time::Duration;
 use access::sign_in::PeopleTable;
 use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
-use backoffice::health::answering;
 use chrono::Months;
 use devices::port::Connector;
 use domain::ids::{StoreId, TillAddress, TillId};
@@ -35,6 +34,7 @@ use processing::keeper::Door;
 use processing::machine::subordinate::Subordinate;
 use program::feature::Feature;
 use program::settings::Sections;
+use program::storage::StorageCheck;
 use restaurant::tree::{Restaurant, TillDesk};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
@@ -47,6 +47,7 @@ use tickets::tree::TicketServer;
 use till::catalogue::{Catalogue, Found};
 use till::{Counter, DeviceFactory, ShowTill, TillSettings};
 use tokio::sync::watch;
+use web::client::TrustedProxies;
 use web::doors::Doors;
 use web::ops::{self, OpsState, OpsToken};
 use web::server::{Routes, Serve};
@@ -235,6 +236,7 @@ pub struct ServerNode {
     pub database: Database,
     /// Admits tills that were enrolled.
     pub gate: Gate,
+    pub storage: StorageCheck,
     pub site: Site,
     pub shop: watch::Receiver<Arc<ShopNow>>,
 }
@@ -270,13 +272,13 @@ pub async fn serve_store(
 ) -> anyhow::Result<SocketAddr> {
     let tls = link.listener(listen, &server.gate)?;
     let site = match &tls {
-        Some(tls) => server.site.with_pages(access::trust_pages(tls.browsers.clone())),
+        Some(tls) => server.site.with_pages(access::trust_pages(tls.browsers.clone(), server.node.concerns())),
         None => server.site.clone(),
     };
     let waiters_of = server.node.name().parse().ok().filter(|_| has_staff_pages(&site));
     let people = PeopleTable::new(server.database.clone());
     let people = people.with_waiters(waiters_of).with_office_users(access::office_users_of(&site));
-    let doors = Doors::new(people, Vec::new(), COOKIE, https);
+    let doors = Doors::new(people, Vec::new(), COOKIE, https).reporting_to(server.node.concerns());
     let for_machines = machine_routes(server, token);
     let routes = Routes::new(move |config: &mut ServiceConfig| {
         config.app_data(Data::new(doors.clone()));
@@ -285,7 +287,8 @@ pub async fn serve_store(
     });
     let tls = tls.map(|tls| tls.config);
     let plain_on_loopback = link.plain_on_loopback;
-    serve(&server.http, Serve { tls, plain_on_loopback, https, ..Serve::plain(listen, routes) }).await
+    let proxies = TrustedProxies::new(&link.trusted_proxies);
+    serve(&server.http, Serve { tls, proxies, plain_on_loopback, https, ..Serve::plain(listen, routes) }).await
 }
 
 /// Whether the store has pages for waiters or ushers.
@@ -296,7 +299,7 @@ pub(crate) fn has_staff_pages(site: &Site) -> bool {
 /// What a store's own port always serves: operations and health, and the enrolment and link of its tills.
 pub(crate) fn machine_routes(server: &ServerNode, token: OpsToken) -> impl Fn(&mut ServiceConfig) + use<> {
     let ops = OpsState::new(server.node.clone(), token, |registry| fleet::register_metrics(&server.site, registry));
-    let ops = ops.needing(answering(&server.database));
+    let ops = ops.needing(server.storage.need());
     let acceptor = server.accept.clone();
     let gate = server.gate.clone();
     move |config| {

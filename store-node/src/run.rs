@@ -82,9 +82,10 @@ pub async fn machine(mut settings: Settings, with_screen: bool) -> anyhow::Resul
     runtime::files::allow_all();
     let (token, local) = (ops_token(&settings)?, Local::new());
     let (mut hq, mut server, mut till) = (None, None, None);
+    let machine = settings.machine()?;
     let first_run = settings.guided_setup.then(|| FirstRun::new(settings.store.clone(), with_screen));
     if let Some(own) = settings.head_office.clone() {
-        let own = HqSettings { first_run: first_run.clone(), ..own };
+        let own = HqSettings { first_run: first_run.clone(), sections: own.sections.with(machine.clone()), ..own };
         let start = async {
             let node = hq.insert(NodeThread::start(HQ, move |_| HqNode::start(own)).await?).handle();
             if first_run.is_none() {
@@ -110,6 +111,7 @@ pub async fn machine(mut settings: Settings, with_screen: bool) -> anyhow::Resul
         }
         settings = first_run::with_chosen_product(&settings, office.handle())?;
     }
+    settings.sections = settings.sections.with(machine);
     if let Some(own) = settings.own_server() {
         let start = async {
             let node = server.insert(start_server(&settings, own, &local).await?).handle();

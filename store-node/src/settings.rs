@@ -1,5 +1,6 @@
 //! Settings of a store's machine: read whole and checked before a port is opened. Every key is in `deploy/store.toml`.
 
+mod backup;
 pub(crate) mod first_run;
 mod joined;
 

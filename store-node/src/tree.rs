@@ -28,6 +28,7 @@ use processing::keeper::Door;
 use processing::line::Talk;
 use program::directory::DirectoryCache;
 use program::feature::{Feature, Host, housekeeping};
+use program::recovery::{self, RestoreSteps, TrailWriter};
 use promotions::store::PricedItems;
 use restaurant::tree::TillDesk;
 use runtime::node::Tree;
@@ -241,7 +242,7 @@ pub async fn server(
     let directory = DirectoryCache::open(datasets.clone()).await?;
     parts.clock = parts.clock.following(directory.subscribe()).of_store(store.as_str());
     let clock = parts.clock.clone();
-    housekeeping(&mut tree, &folder, &database);
+    let storage = housekeeping(&mut tree, &folder, &database);
     tree.child(directory.follower(&datasets_changed));
     if let Some(kept) = parts.kept {
         tree.child(backoffice::old::retention(database.clone(), clock.clone(), kept));
@@ -267,6 +268,9 @@ pub async fn server(
     let answer = Arc::new(TradeAnswers::new(database.clone(), clock.clone()).asks(above.clone()));
     let (apply, sections) = (Arc::new(TradeLedger::new(true)), parts.sections.clone());
     let mut host = Host {
+        trail: TrailWriter::new(database.clone()),
+        restore_steps: RestoreSteps::default(),
+        recoveries: Vec::new(),
         tree,
         folder,
         database,
@@ -279,6 +283,7 @@ pub async fn server(
         apply,
         answer,
     };
+    recovery::datasets::take_part(&host, own_datasets, Bell::new());
     let accounts = Talk { door: Door::default(), line: above };
     let ground = Ground {
         parts,
@@ -309,6 +314,7 @@ pub async fn server(
         link: uplink.reference(),
         accounts: ground.accounts.door,
         database: host.database,
+        storage,
         gate,
         site: site.of_store(store.as_str()),
         shop: ground.shop.subscribe(),

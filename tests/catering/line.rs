@@ -7,6 +7,7 @@ use futures_util::future::BoxFuture;
 use link::apply::Peer;
 use link::requests::{Answer, ORDERS, TICKETS};
 use program::feature::Feature;
+use program::recovery::Recovery;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use store_node::tree::Ground;
@@ -41,7 +42,7 @@ impl Line {
 
 /// The features of a store server, behind the [`Line`] among its sections.
 pub(crate) fn features() -> Vec<Feature<Ground>> {
-    let spoil = Feature::new(|host, _| {
+    let spoil = Feature::new(Recovery::stateless("spoiling"), |host, _| {
         let line = host.sections.get::<Line>().expect("the line is among the sections").clone();
         host.answer = Arc::new(Spoiled { line, server: host.answer.clone() });
         Ok(None)

@@ -1,4 +1,4 @@
-//! Follows `deploy/OPERATIONS.md` after the loss of a machine, with the commands given there, while a till sells.
+//! Follows `deploy/BACKUPS.md` after the loss of a machine, with the commands given there, while a till sells.
 
 use std::path::Path;
 use std::process::Command;

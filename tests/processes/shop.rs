@@ -21,6 +21,7 @@ use super::program::{Program, binary, free_port};
 use super::terminal::Terminal;
 use crate::sandbox::eventually;
 
+pub(crate) const ADMIN_PASSWORD: &str = "not for a shop";
 const MACHINE_TOKEN: &str = "a long token of the exchange";
 /// More tills than any test here needs.
 const TILLS_MAX: u32 = 20;
@@ -115,7 +116,7 @@ impl Shop {
             shop.write(
                 &format!("{name}.toml"),
                 &format!(
-                    "data = {:?}\nlisten = \"127.0.0.1:{port}\"\nadmin_password = \"not for a shop\"\n{hq_database}{}\
+                    "data = {:?}\nlisten = \"127.0.0.1:{port}\"\nadmin_password = {ADMIN_PASSWORD:?}\n{hq_database}{}\
                      machines = [{{ machine = \"exchange\", token = \"{MACHINE_TOKEN}\", role = \"hq_admin\" }}]\n\
                      stores = [{{ store = \"S1\", token = \"token of S1\" }}]\n",
                     shop.path(name),
@@ -200,9 +201,29 @@ impl Shop {
         (parts, store)
     }
 
+    /// "http://host:port" of the head office's pages.
+    pub(crate) fn site(&self) -> String {
+        let port = self.parts.last().expect("a head office has a process").port;
+        format!("http://127.0.0.1:{port}")
+    }
+
     fn address(&self, path: &str) -> String {
-        let asked = self.parts.last().expect("a head office has a process").port;
-        format!("http://127.0.0.1:{asked}/api/v1/{path}")
+        format!("{}/api/v1/{path}", self.site())
+    }
+
+    /// Posts JSON to the head office's API.
+    pub(crate) async fn post(&self, path: &str, body: String) -> reqwest::Response {
+        let request = reqwest::Client::new().post(self.address(path)).bearer_auth(MACHINE_TOKEN);
+        request.header("content-type", "application/json").body(body).send().await.expect("the head office answers")
+    }
+
+    /// Runs a command of the node "hq" or "store". Both results are what it printed.
+    pub(crate) fn command(&self, node: &str, args: &[&str]) -> Result<String, String> {
+        let mut command = Command::new(binary(&format!("{node}-node")));
+        command.args(args).arg("--config").arg(self.path(&format!("{node}.toml"))).current_dir(self.folder.path());
+        let output = command.output().expect("the command runs");
+        let printed = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        if output.status.success() { Ok(printed) } else { Err(printed) }
     }
 
     /// Send something to the head office's API.

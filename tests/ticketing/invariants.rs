@@ -313,6 +313,7 @@ impl World {
             6 => drop(venue.mark(SESSION, &some, &Mark::Blocked, "admin", now)),
             7 => {
                 let wish = Wish {
+                    visitor: None,
                     id: Uuid::from_u128(self.random.random()),
                     session: SESSION,
                     count: 2,

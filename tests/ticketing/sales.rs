@@ -250,6 +250,7 @@ fn a_group_reserves_at_one_till_and_pays_at_another_and_what_is_not_paid_is_rele
         let house = House::open(2, 0).await;
         let session = house.session(RED).await;
         let wish = |id: u128, count| Wish {
+            visitor: None,
             id: uuid::Uuid::from_u128(id),
             session,
             count,

@@ -12,6 +12,7 @@ pub mod commands;
 pub mod office_users;
 mod pages;
 pub mod people;
+mod recovery;
 pub mod second_factor;
 pub mod sign_in;
 
@@ -20,12 +21,21 @@ use std::time::Duration;
 
 use link::requests::Question;
 use program::feature::{Grown, Host};
+use program::recovery::Recovery;
 use runtime::chore::Chore;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
 
 use office_users::{OfficeUsers, SYNC_EVERY, UserOffers};
 pub use pages::{office_users_of, trust_pages};
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "users",
+    comes_back: &["changed-users"],
+    jumps: &[],
+    loses: &["new-users"],
+    own_routes: &["/users", "/me"],
+};
 
 /// Three years.
 const CHANGES_KEPT_MS: i64 = 1_096 * 86_400_000;
@@ -36,6 +46,7 @@ pub fn grow(host: &mut Host) -> Grown {
     let settings: office_users::Settings = host.sections.get().copied().unwrap_or_default();
     host.answer = Arc::new(UserOffers::new(host.database.clone(), settings.users_at_stores, host.answer.clone()));
     prune_changes(host);
+    recovery::take_part(host);
     Ok(Some(pages::pages(host, None)))
 }
 
@@ -44,6 +55,7 @@ pub fn grow(host: &mut Host) -> Grown {
 pub fn grow_at_store(host: &mut Host, above: ActorRef<Question>) -> Grown {
     let users = OfficeUsers::new(host.database.clone(), above);
     prune_changes(host);
+    recovery::take_part(host);
     let followed = users.clone();
     host.tree.child(Chore::spec("access/users", Duration::ZERO, SYNC_EVERY, async move || followed.follow().await));
     Ok(Some(pages::pages(host, Some(users))))

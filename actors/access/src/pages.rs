@@ -31,7 +31,8 @@ const USER: &str = "/users/user";
 const UNDO: &str = "/users/undo";
 const ROLES: &str = "/users/roles";
 const TOKENS: &str = "/users/tokens";
-const ME: &str = "/me";
+const SECOND_FACTOR: &str = "/users/second-factor";
+pub(crate) const ME: &str = "/me";
 const CHANGES: &str = "/changes";
 const CHANGE: &str = "/changes/entry";
 
@@ -95,7 +96,8 @@ fn routes() -> Vec<Guarded> {
         get(ME, Some(KeepOwnAccount), |route| route.to(me::page)),
         post(ME, Some(KeepOwnAccount), |route| route.to(me::change)),
     ];
-    routes.map(Guarded::for_stores).into()
+    let for_everybody = post(SECOND_FACTOR, Some(ManageUsers), |route| route.to(users::require_second_factor));
+    routes.map(Guarded::for_stores).into_iter().chain([for_everybody]).collect()
 }
 
 fn draw(page: &Admin, title: &str, tab: &'static str, told: Told, sections: Vec<Section>) -> Answer {

@@ -3,6 +3,7 @@
 use migrations::changes::{self, Change};
 use migrations::database::Database;
 use migrations::entity::{session, user_account};
+use migrations::trail::Redo;
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{
@@ -10,6 +11,8 @@ use sea_orm::{
     QueryFilter, QueryOrder,
 };
 use serde_json::{Value, json};
+
+use crate::{recovery, second_factor};
 
 pub use migrations::entity::user_account::Model as Account;
 
@@ -39,32 +42,57 @@ pub(crate) async fn log(
     area: &'static str,
     name: &str,
     [before, after]: [Value; 2],
+    redo: Option<Redo>,
 ) -> Result<(), DbErr> {
-    let change = Change::among_stores(area, name, &before, &after);
+    let change = Change { redo, ..Change::among_stores(area, name, &before, &after) };
     changes::write(transaction, who, Clock::system().now_ms(), [change]).await
 }
 
 /// Add or update an account, or with `None` remove it. Its sessions end, so the change takes effect at once.
 pub(crate) async fn put(database: &Database, who: &str, name: &str, account: Option<Account>) -> Result<(), DbErr> {
-    use user_account::Column;
     let transaction = database.begin().await?;
     let before = find(&transaction, name).await?;
-    log(&transaction, who, "users", name, [&before, &account].map(|it| it.as_ref().map_or(Value::Null, record)))
-        .await?;
-    session::Entity::delete_many().filter(session::Column::UserName.eq(name)).exec(&transaction).await?;
-    if let Some(account) = account {
-        let replace = OnConflict::column(Column::Name)
-            .update_columns([Column::Role, Column::PasswordHash, Column::Enabled, Column::Stores, Column::Rights])
-            .to_owned();
-        user_account::Entity::insert(account.into_active_model())
-            .on_conflict(replace)
-            .exec_without_returning(&transaction)
-            .await?;
-    } else {
-        user_account::Entity::delete_by_id(name).exec(&transaction).await?;
-        migrations::run(&transaction, "DELETE FROM second_factor WHERE name = $1", [name.into()]).await?;
-    }
+    let records = [&before, &account].map(|it| it.as_ref().map_or(Value::Null, record));
+    store(&transaction, name, account).await?;
+    let redo = Some(recovery::of_user(&transaction, name).await?).filter(|_| before.is_some());
+    log(&transaction, who, "users", name, records, redo).await?;
     transaction.commit().await
+}
+
+/// The same without an entry in the log.
+pub(crate) async fn store(
+    transaction: &DatabaseTransaction,
+    name: &str,
+    account: Option<Account>,
+) -> Result<(), DbErr> {
+    use user_account::Column;
+
+    session::Entity::delete_many().filter(session::Column::UserName.eq(name)).exec(transaction).await?;
+    let Some(account) = account else {
+        user_account::Entity::delete_by_id(name).exec(transaction).await?;
+        return second_factor::store(transaction, name, None).await;
+    };
+    let replace = OnConflict::column(Column::Name)
+        .update_columns([Column::Role, Column::PasswordHash, Column::Enabled, Column::Stores, Column::Rights])
+        .to_owned();
+    user_account::Entity::insert(account.into_active_model())
+        .on_conflict(replace)
+        .exec_without_returning(transaction)
+        .await?;
+    Ok(())
+}
+
+/// Logs a change that was made to something of a user that is not in their account's row.
+pub(crate) async fn log_field(
+    transaction: &DatabaseTransaction,
+    who: &str,
+    name: &str,
+    field: &str,
+    values: [Value; 2],
+) -> Result<(), DbErr> {
+    let stores = find(transaction, name).await?.map(|account| record(&account)["stores"].take());
+    let records = values.map(|value| json!({ field: value, "stores": stores }));
+    log(transaction, who, "users", name, records, Some(recovery::of_user(transaction, name).await?)).await
 }
 
 /// The secret with the step of the code that proved it; `None` takes the second factor away.
@@ -75,24 +103,9 @@ pub(crate) async fn set_second_factor(
     secret: Option<(Vec<u8>, i64)>,
 ) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
-    let had = migrations::run(&transaction, "DELETE FROM second_factor WHERE name = $1", [name.into()]).await? > 0;
-    let stores = find(&transaction, name).await?.map(|account| record(&account)["stores"].take());
-    log(
-        &transaction,
-        who,
-        "users",
-        name,
-        [had, secret.is_some()].map(|has| json!({ "second_factor": has, "stores": stores })),
-    )
-    .await?;
-    if let Some((secret, step)) = secret {
-        migrations::run(
-            &transaction,
-            "INSERT INTO second_factor VALUES ($1, $2, $3)",
-            [name.into(), secret.into(), step.into()],
-        )
-        .await?;
-    }
+    let states = [second_factor::secret_of(&transaction, name).await?.is_some(), secret.is_some()];
+    second_factor::store(&transaction, name, secret).await?;
+    log_field(&transaction, who, name, "second_factor", states.map(Value::from)).await?;
     transaction.commit().await
 }
 

@@ -18,7 +18,8 @@ use crate::second_factor;
 
 /// The first user, when there is nobody else yet.
 pub const FIRST_NAME: &str = "admin";
-/// Precedes an operator's number in a session. The name of an account never begins with a space.
+/// Precedes the stamp of an operator's PIN and their number in a session.
+/// The name of an account never begins with a space.
 const WAITER: &str = " operator ";
 /// Precedes the stamp and the name of a head office's user in a session at a store.
 const OFFICE: &str = " office ";
@@ -74,12 +75,27 @@ impl PeopleTable {
         Ok(Some(user.visitor(if has_namesake { format!("{name} (HQ)") } else { name })))
     }
 
+    /// Where a second factor is required, a user without one may do nothing but set it up.
+    async fn held_to_second_factor(&self, user: Visitor) -> Result<Visitor, DbErr> {
+        let reader = &self.database.reader;
+        let is_required = user.may(Right::KeepOwnAccount) && second_factor::is_required(reader).await?;
+        if !is_required || second_factor::secret_of(reader, &user.name).await?.is_some() {
+            return Ok(user);
+        }
+        Ok(Visitor { scopes: scopes("", true), must_visit: Some(crate::pages::ME), ..user })
+    }
+
     async fn waiter(&self, number: &str) -> Result<Option<Operator>, String> {
         let Some(store) = &self.waiters_of else { return Ok(None) };
         let row = dataset_row::Entity::find_by_id((OPERATORS.to_owned(), number.to_owned()));
         let row = row.one(&self.database.reader).await.map_err(told)?.filter(|row| !row.deleted);
         Ok(row.and_then(|row| from_body::<Operator>(&row.body).ok()).filter(|operator| operator.works_in(store)))
     }
+}
+
+/// It changes with the PIN, and so ends the sessions that the old one has opened.
+fn pin_stamp(operator: &Operator) -> String {
+    data_encoding::HEXLOWER.encode(&web::doors::hash_of(&operator.pin_hash)[..8])
 }
 
 fn person(account: Account) -> Option<Person> {
@@ -122,7 +138,7 @@ impl People for PeopleTable {
             let own = match people::find(&self.database.reader, name).await.map_err(told)? {
                 Some(account) => person(account),
                 None => self.waiter(name).await?.map(|operator| Person {
-                    name: format!("{WAITER}{name}"),
+                    name: format!("{WAITER}{} {name}", pin_stamp(&operator)),
                     role: Role::Waiter,
                     password_hash: operator.pin_hash,
                     enabled: true,
@@ -180,13 +196,16 @@ impl People for PeopleTable {
         async move {
             let name = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(told)?;
             let Some(name) = name else { return Ok(None) };
-            if let Some(number) = name.strip_prefix(WAITER) {
-                return Ok(self.waiter(number).await?.map(|it| Visitor::new(it.name, Role::Waiter, Stores::default())));
+            if let Some(stamped) = name.strip_prefix(WAITER) {
+                let (stamp, number) = stamped.split_once(' ').unwrap_or_default();
+                let waiter = self.waiter(number).await?.filter(|operator| pin_stamp(operator) == stamp);
+                return Ok(waiter.map(|it| Visitor::new(it.name, Role::Waiter, Stores::default())));
             }
             if let Some(stamped) = name.strip_prefix(OFFICE) {
                 return self.office_visitor(stamped).await;
             }
-            visitor(&self.database, &name).await
+            let Some(user) = visitor(&self.database, &name).await? else { return Ok(None) };
+            self.held_to_second_factor(user).await.map(Some).map_err(told)
         }
         .boxed()
     }

@@ -17,7 +17,6 @@ pub mod commands;
 pub mod customers;
 pub mod days;
 pub mod find_receipt;
-pub mod health;
 pub mod incidents;
 pub mod ledger;
 mod marks;
@@ -32,3 +31,11 @@ pub mod tills;
 pub mod today;
 mod totals;
 pub mod voids;
+
+use program::recovery::Recovery;
+
+pub const RECOVERY: Recovery =
+    Recovery { area: "sales", comes_back: &["receipts"], jumps: &[], loses: &[], own_routes: &["/stores/compare"] };
+
+pub const DAYS_RECOVERY: Recovery =
+    Recovery { area: "days", comes_back: &[], jumps: &[], loses: &["closed-days"], own_routes: &[] };

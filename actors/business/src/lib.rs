@@ -14,3 +14,13 @@ pub mod registering;
 pub mod settings;
 pub mod setup;
 pub mod stores;
+
+use program::recovery::Recovery;
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "business",
+    comes_back: &["stores"],
+    jumps: &[],
+    loses: &["business"],
+    own_routes: &["/business", "/settings", "/setup", "/start", "/api/v1/business", "/api/v1/stores"],
+};

@@ -14,6 +14,7 @@ use migrations::changes::{self, Change};
 use migrations::database::Database;
 use program::directory::DirectoryCache;
 use program::feature::Host;
+use program::recovery::datasets::redo;
 use runtime::clock::Clock;
 use sea_orm::DbErr;
 use serde::Serialize;
@@ -102,6 +103,9 @@ impl Records {
         if change.fields.is_empty() {
             return Ok(());
         }
+        // The records of stores and tills say which are closed or revoked.
+        let redo = (change.subject != Business::KEY).then(|| redo(BUSINESS, &change.subject, Some(&body)));
+        let change = Change { redo, ..change };
         let transaction = self.database.begin().await?;
         datasets::put(&transaction, BUSINESS, vec![(change.subject.clone(), body)]).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;

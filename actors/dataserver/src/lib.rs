@@ -32,3 +32,17 @@ mod schedule;
 pub mod sections;
 mod tax_classes;
 pub mod tree;
+
+use program::recovery::Recovery;
+
+/// Every change goes through the publisher, which logs it.
+pub const RECOVERY: Recovery = Recovery {
+    area: "items",
+    comes_back: &["changed-cashiers"],
+    jumps: &[],
+    loses: &["items", "new-cashiers"],
+    own_routes: &["/catalogue", "/tills", "/api/v1"],
+};
+
+pub const STORE_RECOVERY: Recovery =
+    Recovery { area: "items", comes_back: &[], jumps: &[], loses: &["own-items"], own_routes: &[] };

@@ -7,6 +7,7 @@
 //!
 //! Must never: make a receipt wait for somebody else's server, or send to a URL that is not in the settings.
 
+mod channel;
 mod outbox;
 mod pages;
 pub mod saved;
@@ -18,13 +19,23 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use program::feature::{Grown, Host};
+use program::recovery::Recovery;
 use runtime::chore::Chore;
 use runtime::clock::Clock;
+use runtime::concerns::Concern;
 use runtime::spec::Strategy;
 use web::texts::Texts;
 
 pub use outbox::{Alarm, Outbox};
 use saved::{Reports, Saved};
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "saved_reports",
+    comes_back: &[],
+    jumps: &[],
+    loses: &["saved-reports"],
+    own_routes: &["/saved-reports", "/deliveries"],
+};
 
 static TEXTS: LazyLock<Texts> = web::locales!("dispatch.ftl");
 
@@ -42,6 +53,7 @@ fn now_ms() -> i64 {
 /// | path | what it is | while it is down |
 /// | --- | --- | --- |
 /// | `dispatch/mail`, `dispatch/webhook-NAME` | sends what is due on one channel | deliveries wait |
+/// | `dispatch/failures` | raises the alarm about deliveries that were given up | it stays as it is |
 /// | `dispatch/reports` | makes the saved reports that are due | each is made once when it is back |
 /// | `dispatch/prune` | deletes deliveries after a week | they stay longer |
 pub fn grow(host: &mut Host, reports: Arc<dyn Reports>, works: bool) -> Grown {
@@ -52,10 +64,17 @@ pub fn grow(host: &mut Host, reports: Arc<dyn Reports>, works: bool) -> Grown {
         Saved { outbox: outbox.clone(), reports, folder: host.folder.join("reports"), clock: host.clock.clone() };
     if works {
         let tree = host.tree.group("dispatch", Strategy::OneForOne);
-        for channel in sender::Channel::all(&outbox.settings)? {
+        for channel in channel::Channel::all(&outbox.settings)? {
             let (path, database) = (format!("dispatch/{}", channel.name()), outbox.database.clone());
-            tree.child(Chore::spec(&path, Duration::ZERO, LOOK_EVERY, async move || channel.send_due(&database).await));
+            tree.child(Chore::spec(&path, Duration::ZERO, LOOK_EVERY, async move || {
+                sender::send_due(&channel, &database).await
+            }));
         }
+        let watched = outbox.clone();
+        let concerns = tree.concerns();
+        tree.child(Chore::spec("dispatch/failures", LOOK_EVERY, LOOK_EVERY * 3, async move || {
+            sender::failures(&watched).await.map(|failures| concerns.set(Concern::DeliveryFailed, failures))
+        }));
         let saved = saved.clone();
         tree.child(Chore::spec("dispatch/reports", SCHEDULE_EVERY, SCHEDULE_EVERY, async move || {
             saved.make_due().await

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use chrono::{DateTime, SecondsFormat};
+use futures_util::future::join_all;
 use lettre::Message;
 use lettre::message::{Mailbox, MultiPart, SinglePart};
 use migrations::database::Database;
@@ -13,6 +14,7 @@ use uuid::Uuid;
 use web::refusal::Refusal;
 use web::texts::{Language, Words};
 
+use crate::channel::{Channel, with_ascii_domain};
 use crate::settings::{Settings, Webhook};
 use crate::{TEXTS, now_ms};
 
@@ -41,6 +43,37 @@ pub struct Alarm {
     pub data: Value,
 }
 
+/// A finished mail, or the body of a call.
+pub(crate) struct Delivery {
+    event_id: String,
+    channel: String,
+    target: String,
+    subject: String,
+    body: Vec<u8>,
+}
+
+/// What a webhook tells about.
+pub(crate) struct Event<'a> {
+    pub(crate) kind: &'a str,
+    /// The id of its document. Receivers drop repeats by the id of a call, so that must be the same after a restore.
+    pub(crate) cause: Uuid,
+    pub(crate) data: &'a Value,
+}
+
+impl Event<'_> {
+    pub(crate) fn call(&self, hook: &Webhook) -> Delivery {
+        let at =
+            DateTime::from_timestamp_millis(now_ms()).unwrap_or_default().to_rfc3339_opts(SecondsFormat::Millis, true);
+        Delivery {
+            event_id: Uuid::new_v5(&self.cause, format!("{} {}", hook.name, self.kind).as_bytes()).simple().to_string(),
+            channel: hook.channel(),
+            target: hook.url.host().unwrap_or_default().to_owned(),
+            subject: self.kind.to_owned(),
+            body: json!({ "type": self.kind, "timestamp": at, "data": self.data }).to_string().into_bytes(),
+        }
+    }
+}
+
 pub(crate) fn address(words: &Words, typed: &str) -> Result<Mailbox, Refusal> {
     let address = typed.trim().parse().ok().filter(|_| typed.len() <= ADDRESS_BYTES_MAX);
     let refused = || {
@@ -60,14 +93,20 @@ impl Outbox {
         self.settings.mail.is_some()
     }
 
-    fn queued(&self, id: Uuid, [channel, target, subject]: [&str; 3], body: Vec<u8>) -> Statement {
-        let insert = "INSERT INTO delivery VALUES ($1, $2, $3, $4, $5, $6, 0, $2, '')";
-        let (id, subject) = (id.simple().to_string(), subject.replace('\0', ""));
-        migrations::sql(
-            &self.database.writer,
-            insert,
-            [id.into(), now_ms().into(), channel.into(), target.into(), subject.into(), body.into()],
-        )
+    pub(crate) fn queued(&self, delivery: Delivery) -> Statement {
+        let insert = "INSERT INTO delivery VALUES ($1, $2, $3, $4, $5, $6, 0, $2, '', $7)";
+        let Delivery { event_id, channel, target, subject, body } = delivery;
+        let id = Uuid::now_v7().simple().to_string();
+        let values = [
+            id.into(),
+            now_ms().into(),
+            channel.into(),
+            target.into(),
+            subject.replace('\0', "").into(),
+            body.into(),
+            event_id.into(),
+        ];
+        migrations::sql(&self.database.writer, insert, values)
     }
 
     /// `None` if this node sends no mail.
@@ -78,16 +117,28 @@ impl Outbox {
         text: String,
         file: Option<SinglePart>,
     ) -> Option<Statement> {
-        let (from, id) = (self.settings.mail.as_ref()?.from.clone(), Uuid::now_v7());
+        self.letter(to, subject, text, file).map(|letter| self.queued(letter))
+    }
+
+    fn letter(&self, to: &Mailbox, subject: &str, text: String, file: Option<SinglePart>) -> Option<Delivery> {
+        let in_ascii = |mailbox: &Mailbox| Mailbox::new(mailbox.name.clone(), with_ascii_domain(&mailbox.email));
+        let from = in_ascii(&self.settings.mail.as_ref()?.from);
+        let id = Uuid::now_v7();
         let (message_id, subject) =
             (format!("<{}@{}>", id.simple(), from.email.domain()), subject.replace(char::is_control, " "));
-        let head = Message::builder().from(from).to(to.clone()).subject(&subject).message_id(Some(message_id));
+        let head = Message::builder().from(from).to(in_ascii(to)).subject(&subject).message_id(Some(message_id));
         let message = match file {
             Some(file) => head.multipart(MultiPart::mixed().singlepart(SinglePart::plain(text)).singlepart(file)),
             None => head.singlepart(SinglePart::plain(text)),
         };
         let message = message.expect("it has a sender and a recipient");
-        Some(self.queued(id, [MAIL, to.email.as_ref(), &subject], message.formatted()))
+        Some(Delivery {
+            event_id: id.simple().to_string(),
+            channel: MAIL.to_owned(),
+            target: to.email.to_string(),
+            subject,
+            body: message.formatted(),
+        })
     }
 
     /// Queues a mail to an address that somebody typed; a refusal is in their `language`.
@@ -104,22 +155,34 @@ impl Outbox {
         self.database.writer.execute_raw(mail).await.map(drop).map_err(Refusal::failed)
     }
 
-    pub(crate) fn call(&self, hook: &Webhook, event: &str, data: &Value) -> Statement {
-        let at =
-            DateTime::from_timestamp_millis(now_ms()).unwrap_or_default().to_rfc3339_opts(SecondsFormat::Millis, true);
-        let body = json!({ "type": event, "timestamp": at, "data": data }).to_string();
-        self.queued(Uuid::now_v7(), [&hook.channel(), hook.url.host().unwrap_or_default(), event], body.into_bytes())
+    /// A call for each webhook that wants this event of this store.
+    pub(crate) fn calls(&self, event: &Event<'_>, store: &str) -> Vec<Delivery> {
+        let hooks = self.settings.webhooks.iter().filter(|hook| hook.wants(event.kind) && hook.stores.has(store));
+        hooks.map(|hook| event.call(hook)).collect()
     }
 
-    /// A call for each webhook that wants this event of this store.
-    pub(crate) fn calls(&self, event: &str, store: &str, data: &Value) -> Vec<Statement> {
-        let hooks = self.settings.webhooks.iter().filter(|hook| hook.wants(event) && hook.stores.has(store));
-        hooks.map(|hook| self.call(hook, event, data)).collect()
+    pub fn alarms(&self, alarms: &[Alarm]) -> Vec<Statement> {
+        self.about_alarms(alarms).into_iter().map(|delivery| self.queued(delivery)).collect()
+    }
+
+    /// Sends an alarm past the queue, for when the database takes no writes. Returns false if every attempt has failed.
+    pub async fn send_at_once(self, alarm: Alarm) -> bool {
+        let channels = Channel::all(&self.settings).unwrap_or_default();
+        let deliveries = self.about_alarms(&[alarm]);
+        let mut attempts = Vec::new();
+        for Delivery { event_id, channel, target, body, .. } in &deliveries {
+            attempts.extend(channels.iter().find(|it| it.name() == *channel).map(|it| it.send(event_id, target, body)));
+        }
+        attempts.is_empty() || join_all(attempts).await.iter().any(Result::is_ok)
     }
 
     /// Each recipient gets one mail for all of them, so that a cut backbone is one mail and not a thousand.
-    pub fn alarms(&self, alarms: &[Alarm]) -> Vec<Statement> {
-        let mut statements: Vec<_> = alarms.iter().flat_map(|it| self.calls(it.event, &it.store, &it.data)).collect();
+    fn about_alarms(&self, alarms: &[Alarm]) -> Vec<Delivery> {
+        let mut deliveries = Vec::new();
+        for Alarm { event, store, data, .. } in alarms {
+            let cause = Uuid::new_v5(&Uuid::NAMESPACE_OID, data.to_string().as_bytes());
+            deliveries.extend(self.calls(&Event { kind: event, cause, data }, store));
+        }
         for recipient in &self.settings.alarms {
             let nth = Language::ALL.iter().position(|language| *language == recipient.language).unwrap_or_default();
             let lines = Vec::from_iter(
@@ -130,14 +193,14 @@ impl Outbox {
                 [only] => only.to_owned(),
                 [first, ..] => format!("{first} (+{})", lines.len() - 1),
             };
-            statements.extend(self.mail(
+            deliveries.extend(self.letter(
                 &recipient.to,
                 &subject,
                 lines[..lines.len().min(ALARMS_LISTED_MAX)].join("\n"),
                 None,
             ));
         }
-        statements
+        deliveries
     }
 
     /// Ids begin with their time, so the oldest are found without an index of their own.

@@ -1,120 +1,118 @@
-//! Sends the deliveries of one channel. Webhooks are signed as the Standard Webhooks specification says.
+//! Works through the queue of one channel: claims what is due, and notes what became of it.
 
-use std::time::Duration;
-
-use anyhow::{Context, anyhow, ensure};
-use data_encoding::BASE64;
+use data_encoding::HEXLOWER;
 use futures_util::future::join_all;
-use lettre::address::Envelope;
-use lettre::{Address, AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
 use migrations::database::Database;
-use migrations::{rows, run};
-use program::http::{self, Method};
-use ring::hmac;
-use sea_orm::DbErr;
+use migrations::{rows, run, sql};
+use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 
-use crate::now_ms;
-use crate::outbox::MAIL;
-use crate::settings::{Settings, Webhook};
+use crate::channel::{Advice, Channel, SendError};
+use crate::settings::Webhook;
+use crate::{Outbox, now_ms};
 
-const DEADLINE: Duration = Duration::from_secs(30);
-/// A delivery whose sender died is due again after this. Longer than [`DEADLINE`].
+/// A delivery whose sender died is due again after this. It is longer than an attempt may take.
 const CLAIM_MS: i64 = 60_000;
 /// After the last of these waits, almost a day after the first try, a delivery is given up.
 const WAITS_S: [i64; 9] = [5, 30, 120, 600, 1_800, 3_600, 10_800, 21_600, 43_200];
 const ERROR_CHARS_MAX: usize = 300;
+/// It is spelled as in the index of such deliveries.
+pub(crate) const GIVEN_UP: &str = "due_ms IS NULL AND error <> ''";
 
-pub(crate) enum Channel {
-    Mail(AsyncSmtpTransport<Tokio1Executor>, Address),
-    Webhook(Box<Webhook>, hmac::Key),
+#[derive(FromQueryResult)]
+struct Claimed {
+    id: String,
+    event_id: String,
+    target: String,
+    body: Vec<u8>,
+    tries: i64,
 }
 
-impl Channel {
-    pub(crate) fn all(settings: &Settings) -> anyhow::Result<Vec<Channel>> {
-        let mut channels = Vec::new();
-        if let Some(mail) = &settings.mail {
-            let transport =
-                AsyncSmtpTransport::<Tokio1Executor>::from_url(&mail.url).context("the URL of [dispatch.mail]")?;
-            channels.push(Channel::Mail(transport.build(), mail.from.email.clone()));
-        }
-        for hook in &settings.webhooks {
-            channels.push(Channel::Webhook(Box::new(hook.clone()), hmac::Key::new(hmac::HMAC_SHA256, &hook.key()?)));
-        }
-        Ok(channels)
-    }
+/// A pause holds for one URL, so a corrected one is called at once. URLs may have secrets in them.
+fn address_hash(hook: &Webhook) -> String {
+    HEXLOWER.encode(&web::doors::hash_of(&hook.url.to_string()))
+}
 
-    pub(crate) fn name(&self) -> String {
-        match self {
-            Channel::Mail(..) => MAIL.to_owned(),
-            Channel::Webhook(hook, _) => hook.channel(),
+/// Whether the receiver wants calls now. If it wants none any more, those that wait are given up.
+async fn is_open(channel: &Channel, database: &Database) -> Result<bool, DbErr> {
+    let Channel::Webhook(hook, _) = channel else { return Ok(true) };
+    let select = "SELECT until_ms FROM delivery_pause WHERE channel = $1 AND address_hash = $2";
+    match rows::<Option<i64>>(&database.reader, select, [hook.channel().into(), address_hash(hook).into()]).await?.pop()
+    {
+        None => Ok(true),
+        Some(Some(until_ms)) => Ok(until_ms <= now_ms()),
+        Some(None) => {
+            let give_up = "UPDATE delivery SET due_ms = NULL, error = $2 WHERE channel = $1 AND due_ms IS NOT NULL";
+            run(
+                &database.writer,
+                give_up,
+                [hook.channel().into(), "not sent, because an earlier answer was 410 Gone".into()],
+            )
+            .await?;
+            Ok(false)
         }
     }
+}
 
-    async fn send(&self, id: &str, target: &str, body: &[u8]) -> anyhow::Result<()> {
-        match self {
-            Channel::Mail(transport, from) => {
-                let envelope = Envelope::new(Some(from.clone()), vec![target.parse()?])?;
-                transport.send_raw(&envelope, body).await.map_err(|error| anyhow!("{error}"))?;
-            }
-            Channel::Webhook(hook, key) => {
-                let timestamp = (now_ms() / 1_000).to_string();
-                let signed = hmac::sign(key, &[format!("{id}.{timestamp}.").as_bytes(), body].concat());
-                let signature = format!("v1,{}", BASE64.encode(signed.as_ref()));
-                let headers = [
-                    ("content-type", "application/json"),
-                    ("webhook-id", id),
-                    ("webhook-timestamp", &timestamp),
-                    ("webhook-signature", &signature),
-                ];
-                let (answer, _) =
-                    http::call(Method::POST, &hook.url, &headers, body.to_vec(), hook.ca_file.clone()).await?;
-                ensure!(answer.status().is_success(), "the answer was {}", answer.status());
+/// Goes on until nothing is due, or nothing of a batch got through.
+pub(crate) async fn send_due(channel: &Channel, database: &Database) -> Result<(), DbErr> {
+    // Mail servers allow a client few connections.
+    let at_once = if matches!(channel, Channel::Mail(..)) { 2 } else { 32 };
+    let due = format!("SELECT id FROM delivery WHERE channel = $1 AND due_ms <= $2 ORDER BY due_ms LIMIT {at_once}");
+    let claim = format!(
+        "UPDATE delivery SET due_ms = $2 + {CLAIM_MS} WHERE due_ms <= $2 AND id IN ({due}) \
+         RETURNING id, COALESCE(event_id, id) AS event_id, target, body, tries"
+    );
+    let now = || [channel.name().into(), now_ms().into()];
+    while !rows::<String>(&database.reader, &due, now()).await?.is_empty() && is_open(channel, database).await? {
+        let batch = Claimed::find_by_statement(sql(&database.writer, &claim, now())).all(&database.writer).await?;
+        let outcomes = join_all(batch.iter().map(|it| channel.send(&it.event_id, &it.target, &it.body))).await;
+        let transaction = database.begin().await?;
+        for (delivery, outcome) in batch.iter().zip(&outcomes) {
+            if let Err(error) = outcome {
+                note_failure(&transaction, channel, delivery, error).await?;
+            } else {
+                let done = "UPDATE delivery SET tries = tries + 1, due_ms = NULL, error = '', body = $2 WHERE id = $1";
+                run(&transaction, done, [(&delivery.id).into(), Vec::<u8>::new().into()]).await?;
             }
         }
-        Ok(())
+        transaction.commit().await?;
+        if outcomes.iter().all(Result::is_err) {
+            break;
+        }
     }
+    Ok(())
+}
 
-    /// Until nothing is due, or nothing of a batch got through.
-    pub(crate) async fn send_due(&self, database: &Database) -> Result<(), DbErr> {
-        // Mail servers allow a client few connections.
-        let at_once = if matches!(self, Channel::Mail(..)) { 2 } else { 32 };
-        let due =
-            format!("SELECT id FROM delivery WHERE channel = $1 AND due_ms <= $2 ORDER BY due_ms LIMIT {at_once}");
-        let claim = format!(
-            "UPDATE delivery SET due_ms = $2 + {CLAIM_MS} WHERE due_ms <= $2 AND id IN ({due}) RETURNING id, target, body, tries"
-        );
-        let now = || [self.name().into(), now_ms().into()];
-        while !rows::<String>(&database.reader, &due, now()).await?.is_empty() {
-            let batch: Vec<(String, String, Vec<u8>, i64)> = rows(&database.writer, &claim, now()).await?;
-            let sent = batch.iter().map(async |(id, target, body, _)| {
-                tokio::time::timeout(DEADLINE, self.send(id, target, body))
-                    .await
-                    .context("no answer within 30 seconds")?
-            });
-            let (sent, transaction) = (join_all(sent).await, database.begin().await?);
-            for ((id, _, _, tries), sent) in batch.iter().zip(&sent) {
-                let Err(error) = sent else {
-                    let done =
-                        "UPDATE delivery SET tries = tries + 1, due_ms = NULL, error = '', body = $2 WHERE id = $1";
-                    run(&transaction, done, [id.into(), Vec::<u8>::new().into()]).await?;
-                    continue;
-                };
-                let error: String = format!("{error:#}").chars().take(ERROR_CHARS_MAX).collect();
-                let due_ms = usize::try_from(*tries)
-                    .ok()
-                    .and_then(|tries| WAITS_S.get(tries))
-                    .map(|wait_s| now_ms() + wait_s * 1_000);
-                if due_ms.is_none() {
-                    tracing::error!(channel = self.name(), id, error, "a delivery was given up");
-                }
-                let failed = "UPDATE delivery SET tries = tries + 1, due_ms = $2, error = $3 WHERE id = $1";
-                run(&transaction, failed, [id.into(), due_ms.into(), error.into()]).await?;
-            }
-            transaction.commit().await?;
-            if sent.iter().all(Result::is_err) {
-                break;
-            }
-        }
-        Ok(())
+async fn note_failure(
+    transaction: &DatabaseTransaction,
+    channel: &Channel,
+    delivery: &Claimed,
+    error: &SendError,
+) -> Result<(), DbErr> {
+    let reason: String = error.reason.chars().take(ERROR_CHARS_MAX).collect();
+    let wait_s = usize::try_from(delivery.tries).ok().and_then(|tries| WAITS_S.get(tries));
+    let wait_s = wait_s.filter(|_| !matches!(error.advice, Advice::GiveUp | Advice::Stop));
+    let pause_ms = if let Advice::PauseUntil(until_ms) = error.advice { Some(until_ms) } else { None };
+    let due_ms = wait_s.map(|wait_s| (now_ms() + wait_s * 1_000).max(pause_ms.unwrap_or(0)));
+    if due_ms.is_none() {
+        tracing::error!(channel = channel.name(), id = delivery.id, error = reason, "a delivery was given up");
     }
+    if let (Channel::Webhook(hook, _), Advice::PauseUntil(_) | Advice::Stop) = (channel, error.advice) {
+        let pause = "INSERT INTO delivery_pause VALUES ($1, $2, $3) \
+                     ON CONFLICT (channel) DO UPDATE SET address_hash = $2, until_ms = $3";
+        run(transaction, pause, [hook.channel().into(), address_hash(hook).into(), pause_ms.into()]).await?;
+    }
+    let failed = "UPDATE delivery SET tries = tries + 1, due_ms = $2, error = $3 WHERE id = $1";
+    run(transaction, failed, [(&delivery.id).into(), due_ms.into(), reason.into()]).await.map(drop)
+}
+
+/// Names the channels of the settings that have given up on a delivery.
+pub(crate) async fn failures(outbox: &Outbox) -> Result<Option<String>, DbErr> {
+    let select = format!("SELECT channel FROM delivery WHERE {GIVEN_UP} AND channel = $1 LIMIT 1");
+    let mail = outbox.sends_mail().then(|| crate::outbox::MAIL.to_owned());
+    let mut failed = Vec::new();
+    for channel in mail.into_iter().chain(outbox.settings.webhooks.iter().map(Webhook::channel)) {
+        failed.extend(rows::<String>(&outbox.database.reader, &select, [channel.into()]).await?);
+    }
+    Ok((!failed.is_empty()).then(|| failed.join(", ")))
 }

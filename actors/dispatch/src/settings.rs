@@ -31,6 +31,8 @@ pub struct Mail {
     pub url: String,
     #[serde(deserialize_with = "from_text")]
     pub from: Mailbox,
+    /// For a server with a private certificate.
+    pub ca_file: Option<PathBuf>,
 }
 
 /// Somebody who gets alarms by mail.

@@ -10,6 +10,7 @@ use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
 use serde_json::json;
 
 use crate::Outbox;
+use crate::outbox::Event;
 
 const RECEIPT: &str = "receipt.closed";
 const SHIFT: &str = "shift.closed";
@@ -43,8 +44,9 @@ impl Apply for Watching {
                     Ok(Document::ShiftClosed(shift)) => (SHIFT, json!(shift)),
                     _ => continue,
                 };
-                for call in self.outbox.calls(event, received.origin.store.as_str(), &data) {
-                    transaction.execute_raw(call).await?;
+                let event = Event { kind: event, cause: received.id, data: &data };
+                for call in self.outbox.calls(&event, received.origin.store.as_str()) {
+                    transaction.execute_raw(self.outbox.queued(call)).await?;
                 }
             }
             Ok(outcomes)

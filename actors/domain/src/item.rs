@@ -267,9 +267,14 @@ pub fn check(item: &Item) -> Result<(), Mistake> {
     Ok(())
 }
 
-/// A name or a search text as searches compare it: in lower case, "ё" as "е", without invisible characters, and with
-/// one plain space between words.
+/// A name or a search text as searches compare it: its [`word_form`], with one kind of apostrophe.
 pub fn search_form(text: &str) -> String {
+    word_form(text).replace(['’', '‘', 'ʼ', '`'], "'")
+}
+
+/// What a till's index of words is made of: the text in lower case, "ё" as "е", without invisible characters, and with
+/// one plain space between words. Indexes are stored, so this form must not change.
+pub fn word_form(text: &str) -> String {
     let visible = text.to_lowercase().replace('ё', "е").replace(['\u{ad}', '\u{200b}', '\u{2060}', '\u{feff}'], "");
     visible.split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -14,7 +14,7 @@ use crate::item::{Item, PastPrice, check_code};
 use crate::limits::AMOUNT_MAX;
 use crate::money::{Money, Price};
 use crate::promotion::{LineFacts, NAME_CHARS_MAX, Percent};
-use crate::validation::{Mistake, check_amount, check_count, check_range, check_text};
+use crate::validation::{Mistake, check_amount, check_count, check_period, check_range, check_text};
 use crate::{require, rounding};
 
 /// A supermarket's whole range.
@@ -72,7 +72,7 @@ pub struct Pack {
 impl PriceDocument {
     pub fn check(&self) -> Result<(), Mistake> {
         check_text("name", &self.name, NAME_CHARS_MAX)?;
-        require!(self.from.zip(self.until).is_none_or(|(from, until)| from < until), "until", "bad-period");
+        check_period(self.from, self.until)?;
         check_count("stores", self.stores.len(), PLACES_MAX)?;
         require!((1..=ROWS_MAX).contains(&self.rows.len()), "rows", "bad-rows", max = ROWS_MAX);
         let mut seen = BTreeSet::new();

@@ -2,6 +2,8 @@
 
 use std::ops::RangeInclusive;
 
+use chrono::{Datelike, NaiveDateTime};
+
 use crate::money::Money;
 
 /// A value that failed validation. It holds no sentence, so that each reader can be told in their own language.
@@ -70,5 +72,19 @@ pub fn check_range(field: &str, number: u32, range: RangeInclusive<u32>) -> Resu
 
 pub fn check_count(field: &str, count: usize, max: usize) -> Result<(), Mistake> {
     require!(count <= max, field, "bad-count", given = count, max = max);
+    Ok(())
+}
+
+/// A date outside these years is a typing mistake, and arithmetic with it may overflow.
+pub fn check_year(field: &str, date: Option<impl Datelike>) -> Result<(), Mistake> {
+    require!(date.is_none_or(|date| (2000..=2999).contains(&date.year())), field, "bad-year");
+    Ok(())
+}
+
+/// Other systems write 1900 or 1970 for "since ever" and 9999 for "without end", so a period may name those years.
+pub fn check_period(from: Option<NaiveDateTime>, until: Option<NaiveDateTime>) -> Result<(), Mistake> {
+    check_year("from", from.filter(|from| !(1900..=1970).contains(&from.year())))?;
+    check_year("until", until.filter(|until| until.year() != 9999))?;
+    require!(from.zip(until).is_none_or(|(from, until)| from < until), "until", "bad-period");
     Ok(())
 }

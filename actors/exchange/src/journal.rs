@@ -2,7 +2,8 @@
 
 use anyhow::{Context, ensure};
 use migrations::database::Database;
-use migrations::sql;
+use migrations::trail::{self, Action};
+use migrations::{counters, sql};
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, FromQueryResult, QueryResult, Statement, Value};
 use strum::{Display, EnumString};
@@ -213,8 +214,17 @@ impl Journal {
     ) -> anyhow::Result<Entry> {
         let next = "UPDATE exchange_partner SET last_number = last_number + 1 WHERE partner = $1 RETURNING last_number";
         let row = transaction.query_one_raw(self.sql(next, &[])).await?.context("the partner has no journal")?;
-        let (number, now_ms): (i64, i64) = (row.try_get_by_index(0)?, self.clock.now_ms());
+        let last = row.try_get_by_index::<i64>(0)? - 1;
+        // A partner may take a batch with a number that it has seen for a repeat.
+        let number = counters::next(transaction, &format!("exchange {}", self.partner), last).await?;
+        transaction
+            .execute_raw(self.sql("UPDATE exchange_partner SET last_number = $2 WHERE partner = $1", &[number.into()]))
+            .await?;
+        let now_ms = self.clock.now_ms();
         let entry = Entry { number, created_ms: now_ms, updated_ms: now_ms, ..make(number) };
+        if entry.kind == EntryKind::Import {
+            trail::write(transaction, &Action::new("exchange", "imported", &entry.name).by(&self.partner)).await?;
+        }
         let insert = "INSERT INTO exchange_entry (partner, number, created_ms, updated_ms, attempts, count, kind, state, \
                       name, tag, digest, answer, body, oddity_count, oddities) \
                       VALUES ($1, $2, $3, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, 0, '[]')";

@@ -35,3 +35,14 @@ pub mod transit;
 pub mod tree;
 mod values;
 pub mod xml;
+
+use program::recovery::Recovery;
+
+/// The journal notes each file that comes in, by whichever route. What went out after the backup goes out again.
+pub const RECOVERY: Recovery = Recovery {
+    area: "exchange",
+    comes_back: &[],
+    jumps: &["partner-batches"],
+    loses: &["partner-files"],
+    own_routes: &["/"],
+};

@@ -7,11 +7,12 @@ use std::time::Duration;
 
 use actix_web::HttpResponse;
 use actix_web::http::header::CACHE_CONTROL;
-use actix_web::web::{Form as Submitted, Query};
+use actix_web::web::Query;
 use chrono::NaiveDate;
 use serde::Deserialize;
 use tokio::sync::watch;
 use web::address::escaped;
+use web::body::Form as Submitted;
 use web::forms::{self, Field, Filled, Form, Kind, button};
 use web::layout::Frame;
 use web::live::Fragment;

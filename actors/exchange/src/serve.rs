@@ -48,19 +48,17 @@ pub fn caller(request: &HttpRequest, format: &str) -> Result<Partner, Error> {
         };
         Some((partner, is_right))
     });
-    let address = request.peer_addr().map(|address| address.ip().to_string()).unwrap_or_default();
+    let address = web::client::address(request);
     let key = format!("{address} {}", named.map_or("", |(partner, _)| &partner.name));
-    let wait = exchange.throttle.wait(&key);
-    if !wait.is_zero() {
-        let retry = (RETRY_AFTER, wait.as_secs() + 1);
+    if let Err(wait) = exchange.throttle.attempt(&[&key]) {
+        let retry = (RETRY_AFTER, wait.seconds);
         return Err(refusal(HttpResponse::TooManyRequests().insert_header(retry), "too many wrong passwords"));
     }
     let Some((partner, true)) = named else {
-        exchange.throttle.wrong(&key);
         tracing::warn!(address, format, "wrong credentials of a partner");
         return Err(unknown());
     };
-    exchange.throttle.right(&key);
+    exchange.throttle.forgive(&[&key]);
     Ok(partner.clone())
 }
 

@@ -3,6 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use domain::ability::Ability;
+use domain::word::word_of;
 use link::requests::SOFTWARE;
 use runtime::node::{ChildView, Node};
 use runtime::stats::Status;
@@ -34,6 +35,12 @@ impl Agent {
             abilities: Ability::ALL.map(|ability| ability.name().to_owned()).into(),
             restarts: node.counted().iter().map(|child| child.stats.restarts()).sum(),
             dead_letters: node.dead_letters().newest().len(),
+            concerns: node
+                .concerns()
+                .current()
+                .into_iter()
+                .map(|(it, detail)| (word_of(&it).to_owned(), detail))
+                .collect(),
             down: down.map(|(child, status)| (child.path.clone(), status.as_str().to_owned())).collect(),
             ..Report::default()
         };

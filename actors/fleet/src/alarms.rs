@@ -1,8 +1,11 @@
 //! Alarms: troubles that have lasted longer than their limit. [`Waiting::decide`] is pure; the rest stores its steps.
 
+pub(crate) mod storage;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
 use messages::v1::business::Directory;
 use migrations::database::Database;
 use migrations::{rows, run};
@@ -28,6 +31,8 @@ pub struct Notice {
 
 /// Returns the statements that queue the mail and webhooks for these notices.
 pub type Announce = Arc<dyn Fn(Vec<Notice>) -> Vec<Statement> + Send + Sync>;
+/// Sends a notice without the database. Returns whether anybody has got it.
+pub type AnnounceAtOnce = Arc<dyn Fn(Notice) -> BoxFuture<'static, bool> + Send + Sync>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Alarm {

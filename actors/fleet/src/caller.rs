@@ -97,7 +97,7 @@ async fn keep_calling(source: &Source, above: &ActorRef<Question>) -> Result<(),
         // One outcome a call, since a page of a journal fills most of a frame.
         let hold_ms = if outcomes.is_empty() { hold.as_millis() as u64 } else { 0 };
         let (outcome, began) = (outcomes.front().cloned(), Instant::now());
-        let mut call = Call { outcomes: Vec::from_iter(outcome), hold_ms, ..Call::default() };
+        let mut call = Call { outcomes: Vec::from_iter(outcome), hold_ms, clock_ms: Some(now_ms()), ..Call::default() };
         received.retain(|(_, at): &(Uuid, Instant)| at.elapsed() < orders::LASTS * 2);
         call.received = received.iter().map(|(id, _)| *id).collect();
         // An order may hold the database's writer, so orders go on while this waits for it.

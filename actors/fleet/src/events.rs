@@ -84,7 +84,7 @@ pub(crate) async fn search(database: &Database, wanted: Wanted<'_>) -> Result<Ve
             filter.and("node = ?", wanted.node);
         }
     }
-    filter.contains(&["subject", "who", "why"], wanted.text);
+    filter.contains(&database.reader, &["subject", "who", "why"], wanted.text);
     read(&database.reader, &format!("WHERE {} ORDER BY at_ms DESC LIMIT {}", filter.sql, wanted.limit), filter.values)
         .await
 }

@@ -30,6 +30,8 @@ const REPORTS_MAX: usize = 1_001;
 const REPORT_BYTES_MAX: usize = 16 * 1024;
 /// Ten times the largest chain.
 const NODES_MAX: usize = 100_000;
+/// A call is never on its way for so long.
+const CLOCKS_DIFFER_MINUTES_MAX: i64 = 5;
 
 #[derive(Clone, Debug)]
 pub struct Heard {
@@ -87,6 +89,14 @@ impl Fleet {
         }
     }
 
+    fn compare_clock(&self, node: &str, clock_ms: i64) {
+        let minutes = clock_ms.saturating_sub(now_ms()).saturating_add(30_000).div_euclid(60_000);
+        let ahead = (minutes.abs() > CLOCKS_DIFFER_MINUTES_MAX).then_some(minutes);
+        if let Some(heard) = self.heard().get_mut(node).filter(|heard| heard.report.clock_ahead_minutes != ahead) {
+            Arc::make_mut(&mut heard.report).clock_ahead_minutes = ahead;
+        }
+    }
+
     /// The latest view of all nodes.
     pub fn now(&self) -> Arc<FleetNow> {
         self.0.now.borrow().clone()
@@ -97,6 +107,9 @@ impl Fleet {
         let reports = call.reports.into_iter().take(REPORTS_MAX);
         for (report, age_ms) in reports.filter(|(it, _)| is_below(&it.node) && to_body(it).len() <= REPORT_BYTES_MAX) {
             self.hear(report, now_ms().saturating_sub(age_ms.max(0)));
+        }
+        if let Some(clock_ms) = call.clock_ms {
+            self.compare_clock(&from.name, clock_ms);
         }
         let own = call.events.into_iter().filter(|event| is_below(&event.node)).collect();
         events::keep(&self.database.writer, own, self.ports.above.is_some())

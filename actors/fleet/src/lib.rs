@@ -7,7 +7,8 @@
 //! Invariants:
 //! - FL-1 An order is carried out within seconds or never: none waits for a node that is away.
 //! - FL-2 An order that changes something becomes an event, with who gave it and why.
-//! - FL-3 An alarm is announced once, in the transaction that marks it as announced.
+//! - FL-3 An alarm is announced once, in the transaction that marks it as announced. The alarm that nothing can be
+//!   stored is the exception: it lives in memory, and goes out past the queue.
 //! - FL-4 What is not known is shown as unknown, and ends no alarm.
 //!
 //! Must never: be needed for selling, or carry money.
@@ -32,6 +33,7 @@ use futures_util::future::BoxFuture;
 use link::downlinks::PeerStatus;
 use link::requests::Question;
 use program::feature::{Grown, Host, Links};
+use program::recovery::Recovery;
 use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::node::Tree;
@@ -44,6 +46,14 @@ use alarms::Announce;
 pub use hub::Fleet;
 pub use metrics::register_metrics;
 use wire::{Act, Outcome, Report};
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "alarms",
+    comes_back: &[],
+    jumps: &[],
+    loses: &["alarm-settings"],
+    own_routes: &["/nodes", "/alarms/limits"],
+};
 
 static TEXTS: LazyLock<Texts> = web::locales!("fleet.ftl");
 
@@ -68,6 +78,7 @@ pub struct Ports {
     /// The links of the other processes, if the head office has several.
     pub elsewhere: Option<Arc<dyn Fn() -> Vec<PeerStatus> + Send + Sync>>,
     pub announce: Option<Announce>,
+    pub announce_at_once: Option<alarms::AnnounceAtOnce>,
 }
 
 /// The time of operations is the machine's, even where a script sets that of the shop.

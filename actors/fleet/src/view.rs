@@ -49,7 +49,10 @@ pub enum Contact {
 #[strum(serialize_all = "snake_case")]
 pub enum Kind {
     TillStuck,
+    StorageFailed,
     DocumentsParked,
+    RestoreUnreviewed,
+    ClockWrong,
     OldPrices,
     ServerSilent,
     TillSilent,
@@ -57,6 +60,11 @@ pub enum Kind {
     ActorDown,
     DeviceFault,
     DiskFull,
+    BackupFailed,
+    BackupOld,
+    PasswordGuessing,
+    CertificateExpiring,
+    DeliveryFailed,
     DocumentsUnsent,
     ShiftExpired,
 }
@@ -69,11 +77,20 @@ impl Kind {
     /// How long it may last before it is an alarm, unless the chain has set its own limit.
     pub fn default_minutes(self) -> i64 {
         match self {
-            Kind::DocumentsParked | Kind::LinkIncident | Kind::DiskFull => 0,
+            Kind::DocumentsParked
+            | Kind::LinkIncident
+            | Kind::DiskFull
+            | Kind::StorageFailed
+            | Kind::RestoreUnreviewed
+            | Kind::ClockWrong
+            | Kind::BackupFailed
+            | Kind::PasswordGuessing
+            | Kind::CertificateExpiring
+            | Kind::DeliveryFailed => 0,
             Kind::TillStuck | Kind::ActorDown => 2,
             Kind::OldPrices | Kind::DeviceFault => 5,
             Kind::ServerSilent => 10,
-            Kind::TillSilent | Kind::DocumentsUnsent => 15,
+            Kind::TillSilent | Kind::DocumentsUnsent | Kind::BackupOld => 15,
             Kind::ShiftExpired => 60,
         }
     }
@@ -213,6 +230,14 @@ pub fn assess(facts: &Facts<'_>) -> Vec<NodeNow> {
     drafts.iter().map(node).collect()
 }
 
+fn clock_difference(minutes: i64) -> String {
+    match minutes.unsigned_abs() {
+        0..120 => format!("{minutes:+} min"),
+        120..2_880 => format!("{:+} h", minutes / 60),
+        _ => format!("{:+} d", minutes / 1_440),
+    }
+}
+
 fn troubles(node: &NodeNow, draft: &Draft<'_>, served: Option<&Versions>) -> Vec<Trouble> {
     let (mut all, report, is_online) = (Vec::new(), node.report.as_deref(), node.contact == Contact::Online);
     let mut add = |kind, detail: Option<String>| all.extend(detail.map(|detail| Trouble { kind, detail }));
@@ -251,6 +276,13 @@ fn troubles(node: &NodeNow, draft: &Draft<'_>, served: Option<&Versions>) -> Vec
         add(Kind::DocumentsParked, count(report.parked, 1));
         add(Kind::DocumentsUnsent, count(report.unsent, UNSENT_MIN));
         add(Kind::DiskFull, report.disk_percent.map(|percent| format!("{percent} %")));
+        add(Kind::ClockWrong, report.clock_ahead_minutes.map(clock_difference));
+        for (name, detail) in &report.concerns {
+            // A node of a later version may have kinds that this one does not know.
+            if let Ok(kind) = name.parse() {
+                add(kind, Some(detail.clone()));
+            }
+        }
         add(Kind::ShiftExpired, till.filter(|it| it.is_shift_expired).map(|_| String::new()));
     }
     all.sort_by_key(|trouble| trouble.kind);

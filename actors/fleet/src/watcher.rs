@@ -15,9 +15,10 @@ use sea_orm::{DbErr, Value};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
-use crate::alarms::{self, Waiting};
-use crate::view::{Facts, FleetNow, Known, assess};
-use crate::wire::PRICE_DATASETS;
+use crate::alarms::storage::StorageAlarm;
+use crate::alarms::{self, Step, Waiting};
+use crate::view::{Facts, FleetNow, Kind, Known, assess};
+use crate::wire::{OFFICE, PRICE_DATASETS};
 use crate::{Fleet, events, now_ms};
 
 pub(crate) const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -49,6 +50,7 @@ struct Memory {
     links: Vec<PeerStatus>,
     known: Vec<Known>,
     waiting: Waiting,
+    storage_alarm: StorageAlarm,
     last_event: u64,
     /// The time of each node's report in the database.
     stored: std::collections::BTreeMap<String, i64>,
@@ -69,17 +71,14 @@ impl Watcher {
             lease::offer(&fleet.database.writer, &[LEASE.to_owned()]).await?;
         }
         let Some(mut own) = fleet.agent.report().await else { return Ok(()) };
+        memory.storage_alarm.follow(fleet, own.concerns.get(Kind::StorageFailed.name()));
         for dataset in PRICE_DATASETS {
             own.served.insert(dataset.to_owned(), datasets::version(reader, dataset).await?);
         }
         (own.parked, own.disk_percent) = (parked::count(reader).await?, fleet.disk.room().worrying());
         fleet.hear(own, now_ms());
-        let (own_events, last) = fleet.agent.events(memory.last_event);
-        events::keep(&fleet.database.writer, own_events, ports.above.is_some()).await?;
-        memory.last_event = last;
-        if memory.looks.is_multiple_of(if ports.elsewhere.is_some() { SHARE_EVERY } else { STORE_EVERY }) {
-            self.store_reports(memory).await?;
-        }
+        // The view must go on while the disk is full, so a write that fails is reported only at the end.
+        let stored = self.store(memory).await;
         if memory.looks.is_multiple_of(READ_KNOWN_EVERY) {
             memory.known = self.known().await?;
         }
@@ -113,13 +112,32 @@ impl Watcher {
         let pause = computing.elapsed() * PAUSE_TIMES;
 
         let mut alarms = alarms::load(reader, at_ms).await?;
-        let steps = memory.waiting.decide(&nodes, &alarms, &alarms::limits(reader).await?, at_ms);
-        if self.decides().await? && !steps.is_empty() {
-            alarms::take(&fleet.database, steps, &directory, ports.announce.as_ref()).await?;
-            alarms = alarms::load(reader, at_ms).await?;
-        }
+        let mut steps = memory.waiting.decide(&nodes, &alarms, &alarms::limits(reader).await?, at_ms);
+        // Each process tells of its own storage, without the database.
+        let is_own = |node: &str| node == ports.name || node.starts_with(OFFICE);
+        steps.retain(|step| !matches!(step, Step::Raise(it) if it.kind == Kind::StorageFailed && is_own(&it.node)));
+        let decided = async {
+            if self.decides().await? && !steps.is_empty() {
+                alarms::take(&fleet.database, steps, &directory, ports.announce.as_ref()).await?;
+                alarms = alarms::load(reader, at_ms).await?;
+            }
+            Ok(())
+        };
+        let decided = decided.await;
+        alarms.splice(..0, memory.storage_alarm.raised.clone());
         fleet.now.send_replace(Arc::new(FleetNow { at_ms, nodes, alarms, directory }));
         tokio::time::sleep(pause.min(LOOK_EVERY * 10)).await;
+        Ok(stored.and(decided)?)
+    }
+
+    async fn store(&self, memory: &mut Memory) -> Result<(), DbErr> {
+        let ports = &self.fleet.ports;
+        let (own_events, last) = self.fleet.agent.events(memory.last_event);
+        events::keep(&self.fleet.database.writer, own_events, ports.above.is_some()).await?;
+        memory.last_event = last;
+        if memory.looks.is_multiple_of(if ports.elsewhere.is_some() { SHARE_EVERY } else { STORE_EVERY }) {
+            self.store_reports(memory).await?;
+        }
         Ok(())
     }
 

@@ -62,6 +62,12 @@ pub struct Report {
     pub has_unsettled_payment: bool,
     /// The names of its abilities. Earlier versions send none, and their store servers drop those of their tills.
     pub abilities: Vec<String>,
+    /// The detail of each [`Concern`](runtime::concerns::Concern), by its name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub concerns: BTreeMap<String, String>,
+    /// By how much its clock is ahead of that of the node above, if they are far apart. The node above sets it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clock_ahead_minutes: Option<i64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -260,4 +266,6 @@ pub(crate) struct Call {
     /// Orders that were received lately, and need not be sent again.
     pub(crate) received: Vec<Uuid>,
     pub(crate) hold_ms: u64,
+    /// The time of the calling machine.
+    pub(crate) clock_ms: Option<i64>,
 }

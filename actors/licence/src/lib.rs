@@ -35,6 +35,11 @@ pub mod time;
 
 use std::sync::LazyLock;
 
+use program::recovery::Recovery;
 use web::texts::Texts;
+
+/// Stores hand the licence and their seats back when they check in.
+pub const RECOVERY: Recovery =
+    Recovery { area: "licence", comes_back: &["licence"], jumps: &[], loses: &[], own_routes: &["/licence"] };
 
 static TEXTS: LazyLock<Texts> = web::locales!("licence.ftl", "store.ftl");

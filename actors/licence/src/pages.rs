@@ -1,9 +1,10 @@
 //! The head office's licence pages: status and installation, stores, machines.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use domain::ids::{StoreId, TillId};
 use serde::Deserialize;
+use web::body::Form as Sent;
 use web::forms::{Field, Filled, Form, Kind, button, text};
 use web::page::{Ground, Page};
 use web::refusal::Refusal;

@@ -11,13 +11,14 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use migrations::database::Database;
 use migrations::entity::link_peer;
-use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::sea_query::OnConflict;
 use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter};
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
 use crate::apply::{Peer, PeerRole};
 use crate::gate::Gate;
+use crate::revocations;
 
 /// Decides whether a peer may link.
 pub trait Admit: Send + Sync + 'static {
@@ -107,18 +108,10 @@ impl TokenTable {
         let newest = OnConflict::column(Column::Name)
             .update_columns([Column::Role, Column::TokenSha256, Column::Revoked, Column::CreatedMs])
             .to_owned();
-        link_peer::Entity::insert(row).on_conflict(newest).exec_without_returning(&self.database.writer).await?;
-        Ok(())
-    }
-
-    /// Refuse `name` from its next connection on.
-    pub async fn revoke(&self, name: &str) -> Result<(), DbErr> {
-        link_peer::Entity::update_many()
-            .col_expr(link_peer::Column::Revoked, Expr::value(true))
-            .filter(link_peer::Column::Name.eq(name))
-            .exec(&self.database.writer)
-            .await?;
-        Ok(())
+        let transaction = self.database.begin().await?;
+        revocations::revoke_token(&transaction, &peer.name, &token_hash(token)).await?;
+        link_peer::Entity::insert(row).on_conflict(newest).exec_without_returning(&transaction).await?;
+        transaction.commit().await
     }
 
     /// Peers that may link.

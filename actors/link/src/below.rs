@@ -5,6 +5,7 @@ use std::path::Path;
 
 use chrono::DateTime;
 use migrations::database::Database;
+use migrations::trail::{self, Action};
 use sea_orm::DbErr;
 
 use crate::apply::Peer;
@@ -55,15 +56,34 @@ pub async fn list(database: &Database) -> Result<String, DbErr> {
     Ok(lines)
 }
 
+/// Why a command about a node below did nothing.
+#[derive(Debug, thiserror::Error)]
+pub enum NodeError {
+    #[error(
+        "nothing was revoked: {0} has no valid key, token or invitation here. `node list` shows the nodes that have"
+    )]
+    NothingToRevoke(String),
+    #[error("nothing was changed: no machine has linked here as {0}. `node refused` shows who was turned away")]
+    NeverLinked(String),
+    #[error(transparent)]
+    Database(#[from] DbErr),
+}
+
 /// Refuse a node from now on.
-pub async fn revoke(database: &Database, name: &str) -> Result<String, DbErr> {
+pub async fn revoke(database: &Database, name: &str) -> Result<String, NodeError> {
     let keys = NodeTable::new(database.clone()).revoke(name).await?;
+    let keys = keys.ok_or_else(|| NodeError::NothingToRevoke(name.to_owned()))?;
     Ok(format!("{name} is refused from now on ({keys} keys)\n"))
 }
 
 /// Admit the machine that is being refused as replaced, and refuse the one that replaced it.
-pub async fn trust(database: &Database, name: &str) -> Result<String, DbErr> {
+pub async fn trust(database: &Database, name: &str) -> Result<String, NodeError> {
+    let known = "SELECT peer FROM peer_incarnation WHERE peer = $1";
+    if migrations::rows::<String>(&database.reader, known, [name.into()]).await?.is_empty() {
+        return Err(NodeError::NeverLinked(name.to_owned()));
+    }
     inbox::trust_another(database, name).await?;
+    trail::write(&database.writer, &Action::new("nodes", "trusted", name)).await?;
     Ok(format!("the next machine that links as {name} is trusted, unless it is the one that had its place\n"))
 }
 

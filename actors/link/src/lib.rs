@@ -29,6 +29,7 @@ mod packing;
 pub mod presence;
 pub mod recovery;
 pub mod requests;
+pub mod revocations;
 pub mod session;
 pub mod settings;
 pub mod transport;

@@ -59,6 +59,10 @@ pub const NODE_REPORT: u32 = 22;
 pub const OFFICE_USERS: u32 = 23;
 /// A store offers the time zone of its machine: body `domain::zone::Zone`, empty answer.
 pub const OFFER_ZONE: u32 = 24;
+/// A store gives the head office its trail to keep, or asks for it back. The backups feature defines both bodies.
+pub const OFFER_TRAIL: u32 = 25;
+/// A store asks for the head office's trail to keep, or gives it back. The bodies are those of [`OFFER_TRAIL`], swapped.
+pub const KEEP_TRAIL: u32 = 26;
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));

@@ -1,12 +1,14 @@
 //! How links are protected: section `[link]` of the settings of every node.
 
 use std::io;
-use std::net::ToSocketAddrs;
+use std::net::{IpAddr, ToSocketAddrs};
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ipnet::IpNet;
 use rustls::ServerConfig;
-use serde::Deserialize;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
 
 use crate::addresses::HostName;
 use crate::admit::{Admit, StaticTokens};
@@ -33,6 +35,17 @@ pub struct LinkSettings {
     pub allow_plain: bool,
     /// Let nodes on this machine link with a token. Over a network this is never allowed.
     pub tokens: bool,
+    /// Addresses or networks of proxies whose `X-Forwarded-For` says who a visitor of the pages is.
+    #[serde(deserialize_with = "networks")]
+    pub trusted_proxies: Vec<IpNet>,
+}
+
+fn networks<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<IpNet>, D::Error> {
+    let network = |text: String| {
+        let read = text.parse::<IpAddr>().map(IpNet::from).or_else(|_| text.parse());
+        read.map_err(|_| D::Error::custom(format!("\"{text}\" is not an address such as 10.0.0.5 or 10.0.0.0/24")))
+    };
+    Vec::<String>::deserialize(deserializer)?.into_iter().map(network).collect()
 }
 
 impl Default for LinkSettings {
@@ -45,6 +58,7 @@ impl Default for LinkSettings {
             tls_key: None,
             allow_plain: false,
             tokens: true,
+            trusted_proxies: Vec::new(),
         }
     }
 }

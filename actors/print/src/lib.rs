@@ -24,7 +24,16 @@ pub mod tree;
 
 use std::sync::LazyLock;
 
+use program::recovery::Recovery;
 use web::texts::{Language, Texts, Words};
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "kitchen",
+    comes_back: &[],
+    jumps: &[],
+    loses: &["printers"],
+    own_routes: &["/kitchen/screen", "/kitchen/tickets"],
+};
 
 /// The database, in the folder of the node.
 pub const FILE: &str = "print.sqlite";

@@ -6,7 +6,6 @@
 use std::time::Duration;
 
 use actix_web::HttpResponse;
-use actix_web::web::Json;
 use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full, Limited};
@@ -16,6 +15,7 @@ use hyper_util::rt::TokioIo;
 use messages::v1::kitchen::{DELIVERED_MAX, Deliver, Delivered};
 use serde::Deserialize;
 use tokio::net::TcpStream;
+use web::body::Json;
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::ServeGuests;

@@ -14,8 +14,10 @@ pub mod keeper;
 pub mod line;
 pub mod machine;
 pub mod pages;
+mod personal_data;
 pub mod pipe;
 pub mod port;
+pub mod recovery;
 pub mod root_side;
 pub mod seen;
 pub mod statement;
@@ -23,6 +25,19 @@ pub mod store;
 pub mod store_side;
 pub mod tree;
 pub mod turn;
+
+use program::recovery::Recovery;
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "accounts",
+    comes_back: &["customers", "account-payments"],
+    jumps: &["customers"],
+    loses: &["account-desk"],
+    own_routes: &["/accounts", "/api/accounts"],
+};
+
+pub const STORE_RECOVERY: Recovery =
+    Recovery { area: "accounts", comes_back: &["account-payments"], jumps: &[], loses: &[], own_routes: &[] };
 
 /// The name of the book's file in the folder of its node. It is separate because it has its own writer.
 pub const FILE: &str = "accounts.sqlite";

@@ -12,6 +12,7 @@ mod gift;
 mod import;
 mod lists;
 mod log;
+mod personal;
 mod refused;
 mod requests;
 mod statement;
@@ -27,6 +28,7 @@ use domain::loyalty::TierNow;
 use domain::money::plain_amount;
 use futures_util::future::BoxFuture;
 use migrations::database::Database;
+use program::recovery::TrailWriter;
 use runtime::clock::Clock;
 use serde::Deserialize;
 use web::forms::{Choice, Field, Filled, Kind, text};
@@ -34,7 +36,7 @@ use web::page::{Ground, Page};
 use web::refusal::Refusal;
 use web::report::{Table, export};
 use web::rights::Right::{ChangeAccounts, UseAccounts, ViewAccounts};
-use web::routes::{Guarded, get, post};
+use web::routes::{Guarded, delete, get, post};
 use web::sheet::{Section, Sheet, Told};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Texts, Words};
@@ -63,6 +65,7 @@ pub struct Accounts {
     pub uploads: Uploads,
     /// Has the log of changes.
     pub log: Database,
+    pub trail: TrailWriter,
 }
 
 impl Ground for Accounts {
@@ -113,6 +116,9 @@ fn routes() -> Vec<Guarded> {
         post("/accounts/import/file", change, |route| route.to(import::upload)),
         get("/accounts/{owner}", view, |route| route.to(customer::page)),
         post("/accounts/{owner}", change, |route| route.to(customer::change)),
+        get("/accounts/{owner}/personal-data", change, |route| route.to(personal::download)),
+        get("/api/accounts/customers/{number}/personal-data", change, |route| route.to(personal::api_export)),
+        delete("/api/accounts/customers/{number}/personal-data", change, |route| route.to(personal::api_erase)),
         get("/api/accounts/openapi.json", view, |route| route.to(api::openapi)),
         get("/api/accounts/customers/{number}", view, |route| route.to(api::customer)),
         get("/api/accounts/customers/{number}/balance", view, |route| route.to(api::balance)),

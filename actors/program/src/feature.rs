@@ -1,4 +1,4 @@
-//! A feature as one row in a server's list: its actors, pages, settings section and commands.
+//! A feature as one row in a server's list: its actors, pages, settings section, commands, and its part in a restore.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,14 +15,16 @@ use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::{ChildRef, Tree};
-use runtime::spec::Strategy;
+use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::DbBackend;
 use serde::de::DeserializeOwned;
 use web::site::{Pages, Site};
 
 use crate::commands::{Commands, Run};
 use crate::directory::DirectoryCache;
+use crate::recovery::{Recovery, RestoreSteps, TrailWriter};
 use crate::settings::{Section, Sections};
+use crate::storage::StorageCheck;
 
 /// Partitions are created two months ahead, so a failed attempt leaves weeks to retry.
 const PARTITION_EVERY: Duration = Duration::from_secs(6 * 3_600);
@@ -51,6 +53,10 @@ pub struct Host {
     pub apply: Arc<dyn Apply>,
     /// Answers requests from below, and is wrapped in the same way.
     pub answer: Arc<dyn Answer>,
+    pub trail: TrailWriter,
+    pub restore_steps: RestoreSteps,
+    /// What all features of this server have declared.
+    pub recoveries: Vec<Recovery>,
 }
 
 enum Grow<N> {
@@ -61,19 +67,20 @@ enum Grow<N> {
 /// `N` is what only one kind of node offers. A feature that is generic over it fits both lists.
 pub struct Feature<N> {
     grow: Grow<N>,
+    pub recovery: Recovery,
     pub section: Option<Section>,
     pub commands: Option<Commands>,
 }
 
 impl<N> Feature<N> {
     /// `grow` adds a group with the feature's actors to the tree. They start before the links and stop after them.
-    pub fn new(grow: fn(&mut Host, &N) -> Grown) -> Feature<N> {
-        Feature { grow: Grow::BeforeLinks(grow), section: None, commands: None }
+    pub fn new(recovery: Recovery, grow: fn(&mut Host, &N) -> Grown) -> Feature<N> {
+        Feature { grow: Grow::BeforeLinks(grow), recovery, section: None, commands: None }
     }
 
     /// For a feature whose actors query the links.
-    pub fn after_links(grow: fn(&mut Host, &N, &Links) -> Grown) -> Feature<N> {
-        Feature { grow: Grow::AfterLinks(grow), section: None, commands: None }
+    pub fn after_links(recovery: Recovery, grow: fn(&mut Host, &N, &Links) -> Grown) -> Feature<N> {
+        Feature { grow: Grow::AfterLinks(grow), recovery, section: None, commands: None }
     }
 
     /// The optional table `[name]` of the settings file; `grow` finds it in [`Host::sections`].
@@ -95,6 +102,11 @@ impl Host {
         node: &N,
         links: impl FnOnce(&mut Host) -> Links,
     ) -> anyhow::Result<(Links, Site)> {
+        self.recoveries = features.iter().map(|feature| feature.recovery).collect();
+        // It stops after the features, so that it writes their last actions.
+        let trail = self.trail.clone();
+        self.tree.group("trail", Strategy::OneForOne);
+        self.tree.child(ChildSpec::of("trail/writer", "trail_writer", move || trail.clone()));
         let mut pages = vec![None; features.len()];
         for (feature, pages) in features.iter().zip(&mut pages) {
             if let Grow::BeforeLinks(grow) = feature.grow {
@@ -107,7 +119,11 @@ impl Host {
                 *pages = grow(self, node, &links)?;
             }
         }
-        let pages = pages.into_iter().flatten().chain([web::openapi::pages(), web::ops::menu_entry()]).collect();
+        let observed = |(pages, recovery): (Option<Pages>, &Recovery)| {
+            Some(pages?.observed(self.trail.observer(recovery.area), recovery.own_routes))
+        };
+        let pages = pages.into_iter().zip(&self.recoveries).filter_map(observed);
+        let pages = pages.chain([web::openapi::pages(), web::ops::menu_entry()]).collect();
         Ok((links, Site::new(name, self.clock.clone(), pages).with_directory(self.directory.subscribe())))
     }
 
@@ -126,11 +142,14 @@ impl Host {
 }
 
 /// Add the group `database` of a server: it watches the disk and, on PostgreSQL, creates the coming months' partitions.
-pub fn housekeeping(tree: &mut Tree, folder: &Path, database: &Database) {
+pub fn housekeeping(tree: &mut Tree, folder: &Path, database: &Database) -> StorageCheck {
     tree.group("database", Strategy::OneForOne).child(Disk::of(folder).monitor());
+    let storage = StorageCheck::new(folder, database, tree.concerns());
+    tree.child(storage.clone().monitor());
     let writer = database.writer.clone();
     if writer.get_database_backend() == DbBackend::Postgres {
         let partition = async move || migrations::months::keep(&writer).await;
         tree.child(Chore::spec("database/months", Duration::ZERO, PARTITION_EVERY, partition).kind("month_keeper"));
     }
+    storage
 }

@@ -7,5 +7,7 @@ pub mod directory;
 pub mod feature;
 pub mod http;
 pub mod office;
+pub mod recovery;
 pub mod settings;
+pub mod storage;
 pub mod taxes;

@@ -8,24 +8,24 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use chrono::{NaiveDateTime, TimeDelta, Timelike};
+use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
 use domain::prices::PriceDocument;
 use domain::promotion::{Groups, ID_MAX};
-use domain::validation::Mistake;
+use domain::validation::{Mistake, check_year};
 use domain::{mistake, require};
 use link::bell::Bell;
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::business::Directory;
 use messages::v1::promotions::{GROUPS_KEY, PROMOTIONS};
-use migrations::changes;
 use migrations::database::Database;
+use migrations::{changes, counters};
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, FromQueryResult};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::{catalogue, sql};
+use crate::{catalogue, recovery, sql};
 
 pub use records::Record;
 
@@ -160,7 +160,8 @@ impl Book {
             let last = "SELECT COALESCE(MAX(id), 0) FROM pricing_record WHERE kind = $1";
             let last = transaction.query_one_raw(sql(&transaction, last, [R::KIND.into()])).await?;
             let last: i64 = last.map_or(Ok(0), |row| row.try_get_by_index(0))?;
-            record.set_id(u32::try_from(last + 1).unwrap_or(ID_MAX + 1));
+            let next = counters::next(&transaction, R::KIND, last).await?;
+            record.set_id(u32::try_from(next).unwrap_or(ID_MAX + 1));
         }
         let before: Option<(R, State)> = read(&transaction, record.id()).await?;
         if before.as_ref().is_some_and(|(_, state)| *state != State::Draft) {
@@ -214,6 +215,7 @@ impl Book {
 
     /// Ends a published record at `until` by each store's clock, or else at once.
     pub async fn end<R: Record>(&self, who: &str, id: u32, until: Option<NaiveDateTime>) -> Result<(), BookError> {
+        check_year("until", until.filter(|until| until.year() != 9999))?;
         let transaction = self.begin().await?;
         let (before, state): (R, State) = read(&transaction, id).await?.ok_or(BookError::Unknown)?;
         self.check_exists("until", until, &before)?;
@@ -243,7 +245,8 @@ impl Book {
         };
         let (before, transaction) = (self.groups().await?, self.begin().await?);
         datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), to_body(groups))?]).await?;
-        self.note(&transaction, (GROUPS, 0), who, "saved", &flat(&before), &flat(groups)).await?;
+        let change = self.note(&transaction, (GROUPS, 0), who, "saved", &flat(&before), &flat(groups)).await?;
+        changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
         self.commit(transaction).await
     }
 
@@ -273,14 +276,27 @@ impl Book {
             state = excluded.state, from_at = excluded.from_at, until_at = excluded.until_at, body = excluded.body";
         let moment = |at: Option<NaiveDateTime>| at.map(|at| at.to_string()).unwrap_or_default().into();
         let (id, (from, until), body) = (i64::from(record.id()), record.period(), json!(record));
-        let (name, state) = (record.name().into(), state.to_string().into());
-        let values = [R::KIND.into(), id.into(), name, state, moment(from), moment(until), body.to_string().into()];
+        let name = record.name().into();
+        let state_name = state.to_string().into();
+        let values =
+            [R::KIND.into(), id.into(), name, state_name, moment(from), moment(until), body.to_string().into()];
         transaction.execute_raw(sql(transaction, text, values)).await?;
+
         // A new record is its own history.
-        let before = before.map_or_else(|| body.clone(), |before| json!(before));
-        self.note(transaction, (R::KIND, id), who, action, &before, &body).await
+        let before = before.map(|before| json!(before));
+        let mut change =
+            self.note(transaction, (R::KIND, id), who, action, before.as_ref().unwrap_or(&body), &body).await?;
+        if before.is_none() {
+            // Whoever must enter it again after a restore needs to know what it was.
+            change.fields = differences(&Value::Null, &body);
+        }
+        if action == "ended" {
+            change.redo = Some(recovery::of_ending(who, record, state));
+        }
+        changes::write(transaction, who, self.clock.now_ms(), [change]).await
     }
 
+    /// Adds to the record's own history, and returns the entry for the log of changes.
     async fn note(
         &self,
         transaction: &DatabaseTransaction,
@@ -289,15 +305,8 @@ impl Book {
         action: &'static str,
         before: &Value,
         after: &Value,
-    ) -> Result<(), DbErr> {
-        let names: BTreeSet<&String> =
-            [before, after].into_iter().filter_map(Value::as_object).flat_map(|it| it.keys()).collect();
-        let short = |value: &Value| -> String {
-            let text = value.as_str().map_or_else(|| value.to_string().replace('"', ""), str::to_owned);
-            if value.is_null() { String::new() } else { text.chars().take(VALUE_CHARS_MAX).collect() }
-        };
-        let changed = names.into_iter().filter(|name| before[*name] != after[*name] && *name != "secret");
-        let changes: Value = changed.map(|name| (name, json!([short(&before[name]), short(&after[name])]))).collect();
+    ) -> Result<changes::Change, DbErr> {
+        let fields = differences(before, after);
         let text = "INSERT INTO pricing_change (kind, id, number, at, who, action, changes) \
                     SELECT $1, $2, COALESCE(MAX(number), 0) + 1, $3, $4, $5, $6 FROM pricing_change WHERE kind = $1 AND id = $2";
         let values = [
@@ -306,15 +315,25 @@ impl Book {
             self.now().to_string().into(),
             who.into(),
             action.into(),
-            changes.to_string().into(),
+            json!(fields).to_string().into(),
         ];
         transaction.execute_raw(sql(transaction, text, values)).await?;
         let area = if kind == PriceDocument::KIND { "prices" } else { "promotions" };
-        let (name, fields) =
-            (after["name"].as_str().unwrap_or(kind).to_owned(), changes.as_object().cloned().unwrap_or_default());
-        let change = changes::Change { area, subject: id.to_string(), name, store: String::new(), action, fields };
-        changes::write(transaction, who, self.clock.now_ms(), [change]).await
+        let name = after["name"].as_str().unwrap_or(kind).to_owned();
+        Ok(changes::Change { area, subject: id.to_string(), name, action, fields, ..changes::Change::default() })
     }
+}
+
+/// The old and the new value of each field that differs, in short.
+fn differences(before: &Value, after: &Value) -> serde_json::Map<String, Value> {
+    let names: BTreeSet<&String> =
+        [before, after].into_iter().filter_map(Value::as_object).flat_map(|it| it.keys()).collect();
+    let short = |value: &Value| -> String {
+        let text = value.as_str().map_or_else(|| value.to_string().replace('"', ""), str::to_owned);
+        if value.is_null() { String::new() } else { text.chars().take(VALUE_CHARS_MAX).collect() }
+    };
+    let changed = names.into_iter().filter(|name| before[*name] != after[*name] && *name != "secret");
+    changed.map(|name| (name.clone(), json!([short(&before[name]), short(&after[name])]))).collect()
 }
 
 async fn read<R: Record>(db: &impl ConnectionTrait, id: u32) -> Result<Option<(R, State)>, DbErr> {

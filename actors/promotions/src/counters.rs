@@ -12,9 +12,9 @@ use link::requests::{Answer, CLAIM_USES};
 use messages::codec::{from_body, to_body};
 use messages::v1::promotions::ClaimUses;
 use migrations::database::Database;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
+use sea_orm::{DatabaseTransaction, DbErr};
 
-use crate::sql;
+use crate::recovery::UseChange;
 
 /// A coupon and the four limits of its promotion.
 const USES_MAX: usize = 5;
@@ -27,20 +27,31 @@ pub(crate) struct Counters {
 
 /// Counts a use for the receipt, unless it has it already. Returns whether the counter is within its limit.
 pub(crate) async fn take(to: &DatabaseTransaction, receipt: &str, wanted: &Use) -> Result<bool, DbErr> {
-    let hold = "INSERT INTO promotion_use (receipt, key, place) VALUES ($1, $2, '') ON CONFLICT DO NOTHING";
-    if to.execute_raw(sql(to, hold, [receipt.into(), wanted.key.as_str().into()])).await?.rows_affected() == 0 {
-        return Ok(true);
-    }
-    let count = "INSERT INTO promotion_counter (key, used) VALUES ($1, 1) \
-                 ON CONFLICT (key) DO UPDATE SET used = promotion_counter.used + 1 RETURNING used";
-    let used = to.query_one_raw(sql(to, count, [wanted.key.as_str().into()])).await?;
-    Ok(used.map_or(Ok(0), |row| row.try_get_by_index::<i64>(0))? <= i64::from(wanted.max))
+    let change = UseChange { receipt: receipt.to_owned(), key: wanted.key.clone(), is_held: true };
+    let Some(used) = apply(to, &change).await? else { return Ok(true) };
+    change.note(to).await?;
+    Ok(used <= i64::from(wanted.max))
 }
 
 pub(crate) async fn release(to: &DatabaseTransaction, receipt: &str, key: &str) -> Result<(), DbErr> {
-    let free = "DELETE FROM promotion_use WHERE receipt = $1 AND key = $2";
-    to.execute_raw(sql(to, free, [receipt.into(), key.into()])).await?;
-    to.execute_raw(sql(to, "UPDATE promotion_counter SET used = used - 1 WHERE key = $1", [key.into()])).await.map(drop)
+    let change = UseChange { receipt: receipt.to_owned(), key: key.to_owned(), is_held: false };
+    apply(to, &change).await?;
+    change.note(to).await
+}
+
+/// Returns the counter's new value, or `None` if nothing has changed.
+pub(crate) async fn apply(to: &DatabaseTransaction, change: &UseChange) -> Result<Option<i64>, DbErr> {
+    let statement = match change.is_held {
+        true => "INSERT INTO promotion_use (receipt, key, place) VALUES ($1, $2, '') ON CONFLICT DO NOTHING",
+        false => "DELETE FROM promotion_use WHERE receipt = $1 AND key = $2",
+    };
+    if migrations::run(to, statement, [(&change.receipt).into(), (&change.key).into()]).await? == 0 {
+        return Ok(None);
+    }
+    let count = "INSERT INTO promotion_counter (key, used) VALUES ($1, $2) \
+                 ON CONFLICT (key) DO UPDATE SET used = promotion_counter.used + $2 RETURNING used";
+    let step: i64 = if change.is_held { 1 } else { -1 };
+    Ok(migrations::rows(to, count, [(&change.key).into(), step.into()]).await?.pop())
 }
 
 pub(crate) fn is_well_formed(wanted: &Use) -> bool {

@@ -18,6 +18,7 @@ pub mod commands;
 mod counters;
 pub mod explain;
 mod pages;
+mod recovery;
 pub mod replay;
 pub mod store;
 mod tally;
@@ -28,11 +29,20 @@ use std::time::Duration;
 use link::bell::Bell;
 use migrations::sql;
 use program::feature::{Grown, Host};
+use program::recovery::Recovery;
 use runtime::chore::Chore;
 use runtime::spec::Strategy;
 use web::texts::{Language, Texts, Words};
 
 use crate::book::Book;
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "promotions",
+    comes_back: &["ended-promotions", "coupon-uses"],
+    jumps: &["promotions"],
+    loses: &["promotions"],
+    own_routes: &["/promotions", "/price-documents", "/api/v1/promotions", "/api/v1/price-documents"],
+};
 
 static TEXTS: LazyLock<Texts> = web::locales!("promotions.ftl");
 const RETIRE_EVERY: Duration = Duration::from_secs(24 * 3_600);
@@ -48,6 +58,7 @@ pub fn grow(host: &mut Host, published: Bell) -> Grown {
     let book = Book::new(host.database.clone(), host.clock.clone(), vec![host.datasets_changed.clone(), published]);
     host.apply = Arc::new(tally::Tally { next: host.apply.clone() });
     host.answer = Arc::new(counters::Counters { database: host.database.clone(), next: host.answer.clone() });
+    recovery::take_part(host, &book);
     let own = book.clone();
     host.tree.group("promotions", Strategy::OneForOne);
     host.tree

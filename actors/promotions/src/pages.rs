@@ -51,17 +51,17 @@ pub(crate) fn pages(book: Book) -> Pages {
 
 fn routes() -> Vec<Guarded> {
     vec![
-        get(PROMOTIONS, Some(View), |route| route.to(promotion::list)),
+        get(PROMOTIONS, Some(View), |route| route.to(promotion::list)).for_stores(),
         get("/promotions/new", Some(Change), |route| route.to(promotion::new)),
         get(TRIAL, Some(View), |route| route.to(trial::page)),
         get(EXPLAIN, Some(ViewSales), |route| route.to(results::explain)),
         get(GROUPS, Some(Change), |route| route.to(groups::page)),
         post(GROUPS, Some(Change), |route| route.to(groups::save)),
-        get("/promotions/{id}", Some(View), |route| route.to(promotion::page)),
+        get("/promotions/{id}", Some(View), |route| route.to(promotion::page)).for_stores(),
         post("/promotions/{id}", Some(Change), |route| route.to(promotion::act)),
         get("/promotions/{id}/coupons", Some(Change), |route| route.to(results::coupons)),
-        get(PRICES, Some(View), |route| route.to(prices::list)),
-        get("/price-documents/{id}", Some(View), |route| route.to(prices::page)),
+        get(PRICES, Some(View), |route| route.to(prices::list)).for_stores(),
+        get("/price-documents/{id}", Some(View), |route| route.to(prices::page)).for_stores(),
         post("/price-documents/{id}", Some(Change), |route| route.to(prices::act)),
         get("/api/v1/promotions", Some(View), |route| route.to(api::promotions)),
         post("/api/v1/promotions", Some(Change), |route| route.to(api::publish::<Promotion>)),
@@ -101,6 +101,9 @@ fn draw<R>(page: &Page<R, Book>, title: &str, tab: &'static str, told: Told, sec
         (EXPLAIN, "tab-explain", ViewSales),
         (GROUPS, "tab-groups", Change),
     ];
-    let tabs = tabs.into_iter().filter(|(.., right)| page.may(*right)).map(|(path, key, _)| (path, page.say(key)));
+    let tabs = tabs
+        .into_iter()
+        .filter(|(path, _, right)| page.may(*right) && page.site.leads_to(path, &page.visitor))
+        .map(|(path, key, _)| (path, page.say(key)));
     page.draw_sheet(title, PROMOTIONS, &Sheet { told, tabs: tabs.collect(), tab, sections, ..Sheet::default() })
 }

@@ -1,9 +1,10 @@
 //! A receipt for programs: as JSON, or by mail to a customer.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Json, Path};
+use actix_web::web::Path;
 use serde::Deserialize;
 use serde_json::json;
+use web::body::Json;
 use web::refusal::Refusal;
 
 use crate::Reader;

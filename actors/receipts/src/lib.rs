@@ -18,6 +18,7 @@ use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
 use program::directory::DirectoryCache;
 use program::feature::{Grown, Host};
+use program::recovery::Recovery;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseConnection, DbErr};
 use web::address::escaped;
@@ -27,6 +28,15 @@ use web::rights::{Right, ViewSales};
 use web::routes::{Guarded, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Language, Texts, Words};
+
+/// A mail that was sent stays sent.
+pub const RECOVERY: Recovery = Recovery {
+    area: "receipts",
+    comes_back: &[],
+    jumps: &[],
+    loses: &[],
+    own_routes: &["/receipts", "/api/v1/receipts"],
+};
 
 static TEXTS: LazyLock<Texts> = web::locales!("receipts.ftl");
 const PATH: &str = "/receipts";

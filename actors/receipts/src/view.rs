@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Path, Query};
+use actix_web::web::{Path, Query};
 use askama::Template;
 use domain::ids::TillAddress;
 use domain::money::Money;
@@ -19,6 +19,7 @@ use migrations::entity::{audit, returned_line};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 use web::address::{escaped, with_query};
+use web::body::Form as Sent;
 use web::forms::{Field, Filled, Form, Kind, button, text};
 use web::refusal::Refusal;
 use web::report::{Rows, Table};

@@ -38,7 +38,16 @@ mod wire;
 
 use std::sync::LazyLock;
 
+use program::recovery::Recovery;
 use web::texts::{Language, Texts, Words};
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "restaurant",
+    comes_back: &["orders"],
+    jumps: &[],
+    loses: &["menu"],
+    own_routes: &["/tables", "/stop-list"],
+};
 
 /// The database, in the folder of the store server and of each till.
 pub const FILE: &str = "restaurant.sqlite";

@@ -12,6 +12,8 @@ use domain::ids::TillId;
 use futures_util::future::BoxFuture;
 use link::bell::Bell;
 use messages::v1::kitchen::{Deliver, Delivered, Routing, Ticket, TicketId};
+use migrations::trail::{Action, Redo};
+use program::recovery::TrailWriter;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;
@@ -38,6 +40,9 @@ use crate::wire::{News, Report, fitting, version};
 /// How often the print server is asked about the tickets.
 const ASK_PRINT_EVERY: Duration = Duration::from_millis(250);
 
+/// The kind of [`Redo`] whose state is a [`Fact`].
+pub(crate) const REDO: &str = "restaurant";
+
 /// Reaches the print server, in this process or another. It has a deadline of its own; the error is a sentence.
 pub type PrintLine = Arc<dyn Fn(Deliver) -> BoxFuture<'static, Result<Delivered, String>> + Send + Sync>;
 
@@ -47,6 +52,7 @@ pub(crate) struct Ports {
     pub(crate) clock: Clock,
     pub(crate) menu: watch::Receiver<Arc<Published>>,
     pub(crate) print: PrintLine,
+    pub(crate) trail: TrailWriter,
     pub(crate) views: watch::Sender<Arc<View>>,
 }
 
@@ -78,6 +84,12 @@ struct NextDelivery;
 #[rtype(result = "bool")]
 struct Answered(Vec<TicketId>, Result<Delivered, String>);
 
+/// Sender: the recovery after a restore, with a fact whose tickets were printed at the time. Answer: after the commit.
+/// Repeat: yes.
+#[derive(Debug, Message)]
+#[rtype(result = "Result<(), DbErr>")]
+pub(crate) struct RedoFact(pub(crate) Fact);
+
 /// One transaction in the making.
 struct Change {
     floor: Floor,
@@ -86,6 +98,8 @@ struct Change {
     batch: Batch,
     /// The last command in it.
     version: Option<Uuid>,
+    /// They go to the trail after the commit.
+    facts: Vec<Fact>,
 }
 
 impl Change {
@@ -93,6 +107,7 @@ impl Change {
     fn accept(&mut self, fact: &Fact, outcome: &Outcome, is_printed: bool, now_ms: i64) {
         self.sequence += 1;
         self.version = Some(fact.id);
+        self.facts.push(fact.clone());
         self.batch.command(fact.id, Some(self.sequence), now_ms, outcome);
         for event in &fact.events {
             let incidents = self.floor.apply(event, self.sequence);
@@ -122,6 +137,7 @@ impl Server {
             tickets: Vec::new(),
             batch: Batch::default(),
             version: None,
+            facts: Vec::new(),
         }
     }
 
@@ -175,7 +191,7 @@ impl Server {
 
     async fn commit(
         &mut self,
-        Change { mut floor, sequence, tickets, mut batch, version }: Change,
+        Change { mut floor, sequence, tickets, mut batch, version, facts }: Change,
     ) -> Result<(), DbErr> {
         if batch.0.is_empty() && tickets.is_empty() {
             return Ok(());
@@ -185,6 +201,9 @@ impl Server {
         self.ports.store.commit(batch).await.inspect_err(|error| tracing::error!(%error, "orders cannot be stored"))?;
         (self.floor, self.sequence) = (floor, sequence);
         self.outgoing.delivered.clear();
+        for fact in &facts {
+            self.ports.trail.note(Action::unlisted(Redo::step(REDO, fact)));
+        }
         if !tickets.is_empty() {
             self.outgoing.tickets.extend(tickets);
             self.to_print.ring();
@@ -306,6 +325,19 @@ impl Handle<FromTill> for Server {
         let seen = self.seen.entry(till).or_default();
         *seen = if report.seen > self.sequence { 0 } else { report.seen.max(*seen) };
         Ok(News { outcome, has_tickets, ..self.news(&report) })
+    }
+}
+
+impl Handle<RedoFact> for Server {
+    async fn handle(&mut self, RedoFact(fact): RedoFact, _: &Scope<Server>) -> Result<(), DbErr> {
+        if matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
+            return Ok(());
+        }
+        let mut change = self.change();
+        change.accept(&fact, &Ok(None), true, self.ports.clock.now_ms());
+        // The trail has it already.
+        change.facts.clear();
+        self.commit(change).await
     }
 }
 

@@ -11,6 +11,7 @@ use link::requests::{Answer, ORDERS, Question};
 use messages::codec::{from_body, to_body};
 use migrations::database::Database;
 use program::feature::Host;
+use program::recovery::RedoOutcome;
 use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
@@ -54,8 +55,14 @@ pub fn grow(
     let changed = host.datasets_changed.clone();
     let settings = host.database.reader.clone();
     let keeping = menu_keeper::Ports { store: store.clone(), catalogue, changed, settings, store_code, published };
-    let serving =
-        server::Ports { store: store.clone(), clock: clock.clone(), menu: menu.clone(), print, views: publish };
+    let serving = server::Ports {
+        store: store.clone(),
+        clock: clock.clone(),
+        menu: menu.clone(),
+        print,
+        trail: host.trail.clone(),
+        views: publish,
+    };
     let tree = host.tree.group("restaurant", Strategy::OneForOne);
     let keeper =
         tree.child(ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(keeping.clone())));
@@ -64,6 +71,11 @@ pub fn grow(
     tree.child(Chore::spec("restaurant/retention", FORGET_EVERY, FORGET_EVERY, async move || {
         store.forget_old(now.now_ms()).await
     }));
+    let redoing = server.reference();
+    host.restore_steps.redo(server::REDO, async move |fact| {
+        redoing.ask(server::RedoFact(fact)).await??;
+        Ok(RedoOutcome::Done)
+    });
     host.answer = Arc::new(Tills { server: server.reference(), next: host.answer.clone() });
     Restaurant { requests: server.reference(), put_setup: keeper.reference(), views, menu, reader, clock }
 }

@@ -109,6 +109,11 @@ impl Disk {
         })
     }
 
+    /// `None` if the disk cannot be measured.
+    pub fn space(&self) -> Option<Space> {
+        self.probe.as_ref()?().ok()
+    }
+
     fn measured(&self) -> Room {
         let Some(probe) = &self.probe else { return Room::Enough };
         match probe() {

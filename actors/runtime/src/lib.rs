@@ -20,6 +20,7 @@ pub mod actor;
 pub mod chore;
 pub mod claim;
 pub mod clock;
+pub mod concerns;
 pub mod dead_letters;
 pub mod disk;
 pub mod events;

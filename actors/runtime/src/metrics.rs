@@ -10,6 +10,7 @@ use prometheus_client::metrics::counter::ConstCounter;
 use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::Registry;
 
+use crate::concerns::Concern;
 use crate::node::{Counted, Node};
 use crate::stats::Counts;
 
@@ -56,7 +57,11 @@ impl Collector for NodeMetrics {
         let whole = |count: usize| u64::try_from(count).unwrap_or(u64::MAX);
         let of_node = [
             ("node_uptime_seconds", "Time since the node started", node.uptime().as_secs()),
-            ("node_degraded", "1 while a group of actors is down", u64::from(node.is_degraded())),
+            (
+                "node_degraded",
+                "1 while a group of actors is down or nothing can be stored",
+                u64::from(node.is_degraded() || node.concerns().current().contains_key(&Concern::StorageFailed)),
+            ),
             ("node_ready", "1 if the node may be given work", u64::from(node.is_ready())),
             ("actors", "Actors of the tree", whole(node.counted().len())),
             ("actors_shown", "Actors that have metrics here", whole(shown.len())),

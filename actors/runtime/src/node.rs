@@ -13,6 +13,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use crate::actor::{Actor, Handle};
+use crate::concerns::Concerns;
 use crate::dead_letters::DeadLetters;
 use crate::events::Events;
 use crate::panics;
@@ -32,6 +33,7 @@ const GROUP_RESTARTS_MAX: u32 = 3;
 
 /// The tree of a node while it is being built. Children start in the order in which they are added.
 pub struct Tree {
+    concerns: Concerns,
     name: String,
     entries: Vec<Entry>,
     groups: Vec<Group>,
@@ -65,6 +67,7 @@ impl<A: Actor> Clone for ChildRef<A> {
 impl Tree {
     pub fn new(name: impl Into<String>) -> Tree {
         Tree {
+            concerns: Concerns::default(),
             name: name.into(),
             entries: Vec::new(),
             groups: Vec::new(),
@@ -116,12 +119,16 @@ impl Tree {
         ChildRef { slot }
     }
 
+    pub fn concerns(&self) -> Concerns {
+        self.concerns.clone()
+    }
+
     /// Start all children in order. Each is up, or has failed once and is being retried, before the next is started.
     pub async fn start(self) -> Node {
         panics::install_hook();
         let degraded = Arc::new(AtomicBool::new(false));
         let counted: Vec<Counted> = self.entries.iter().map(|entry| entry.about.clone()).collect();
-        let Tree { name, entries, groups, index, dead_letters, started } = self;
+        let Tree { name, entries, groups, index, dead_letters, started, concerns } = self;
         let events = Events::default();
         events.note("node_started", "", "", "");
         let (own, shown) = (events.clone(), degraded.clone());
@@ -132,7 +139,9 @@ impl Tree {
             supervisor.send(Launch { index, plan: 0 }).await.ok();
         }
         let (name, counted, since) = (name.into(), counted.into(), Instant::now());
-        started.get_or_init(|| Node { name, supervisor, counted, dead_letters, events, degraded, since }).clone()
+        started
+            .get_or_init(|| Node { name, supervisor, counted, dead_letters, events, degraded, concerns, since })
+            .clone()
     }
 }
 
@@ -155,6 +164,7 @@ pub struct Node {
     dead_letters: DeadLetters,
     events: Events,
     degraded: Arc<AtomicBool>,
+    concerns: Concerns,
     since: Instant,
 }
 
@@ -183,6 +193,10 @@ impl Node {
         let needed = self.counted.iter().filter(|child| child.policy.restart != Restart::Temporary);
         let statuses = needed.map(|child| (child.path.as_str(), child.stats.status()));
         statuses.filter(|(_, status)| matches!(status, Waiting | Starting | Restarting | Stuck | Failed))
+    }
+
+    pub fn concerns(&self) -> &Concerns {
+        &self.concerns
     }
 
     /// Why the node is not ready: one sentence per reason.

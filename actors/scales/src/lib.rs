@@ -32,4 +32,9 @@ pub mod shop;
 mod tree;
 pub mod view;
 
+use program::recovery::Recovery;
+
 pub use tree::{ScalesGround, StoreScales, grow};
+
+pub const RECOVERY: Recovery =
+    Recovery { area: "scales", comes_back: &[], jumps: &[], loses: &["scales"], own_routes: &[] };

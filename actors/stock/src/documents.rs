@@ -3,10 +3,12 @@
 pub(crate) mod posting;
 
 use domain::require;
-use domain::stock::document::{Document, Kind, State};
+use domain::stock::document::{Document, Kind, Line, State};
 use domain::validation::Mistake;
 use domain::word::word_of;
 use migrations::bulk::{self, Shape};
+use migrations::counters;
+use migrations::trail::{self, Action};
 use sea_orm::{ConnectionTrait, DbErr, Value};
 
 use crate::rows::{self, from_json, to_json, values};
@@ -49,7 +51,7 @@ pub(crate) async fn answers(db: &impl ConnectionTrait, id: i64) -> Result<Vec<Do
 pub(crate) async fn store(change: &Change, document: &mut Document) -> Result<(), DbErr> {
     if document.id == 0 {
         let last = rows::one(&change.to, "SELECT COALESCE(MAX(id), 0) FROM stock_document", values![]).await?;
-        document.id = last.unwrap_or(0_i64) + 1;
+        document.id = counters::next(&change.to, "stock document", last.unwrap_or(0)).await?;
     }
     document.version += 1;
     // An order is done with its first delivery; a transfer when all has arrived.
@@ -73,6 +75,26 @@ pub(crate) async fn note(change: &Change, id: i64, who: &str, action: &str, deta
     let text = "INSERT INTO stock_change (document, number, at_ms, who, action, detail) \
                 SELECT ?, COALESCE(MAX(number), 0) + 1, ?, ?, ?, ? FROM stock_change WHERE document = ?";
     rows::run(&change.to, text, values![id, change.now.timestamp_millis(), who, action, detail, id]).await.map(drop)
+}
+
+/// Tells the trail what somebody needs to enter the document again after a restore.
+pub(crate) async fn note_in_trail(change: &Change, who: &str, verb: &str, document: &Document) -> Result<(), DbErr> {
+    const LINES_NAMED_MAX: usize = 200;
+    let Document { store, number, party, reference, lines, .. } = document;
+    let kind = web::texts::spoken(word_of(&document.kind));
+    let subject = if *number == 0 { format!("{kind} {store}") } else { format!("{kind} {store}-{number}") };
+    let supplier =
+        rows::one::<String>(&change.to, "SELECT name FROM stock_supplier WHERE id = ?", values![party]).await?;
+    let party = supplier.filter(|_| document.kind.has_supplier()).unwrap_or_else(|| party.clone());
+    let head = [change.time_of(document).format("%Y-%m-%d %H:%M").to_string(), party, reference.clone()];
+    let line = |it: &Line| match it.price {
+        Some(price) => format!("{}: {} × {price}", it.item, it.quantity),
+        None => format!("{}: {}", it.item, it.quantity),
+    };
+    let details = head.into_iter().filter(|part| !part.is_empty()).chain(lines.iter().take(LINES_NAMED_MAX).map(line));
+    let action =
+        Action::new(crate::RECOVERY.area, verb, &subject).by(who).with_details(&Vec::from_iter(details).join("; "));
+    trail::write(&change.to, &action).await.map(drop)
 }
 
 /// A draft that will replace `posted`.
@@ -125,6 +147,9 @@ impl Stock {
     pub async fn save(&self, who: &str, document: Document) -> Result<Document, Error> {
         let change = self.begin().await?;
         let document = save(&change, who, document).await?;
+        if !document.lines.is_empty() {
+            note_in_trail(&change, who, "saved", &document).await?;
+        }
         change.to.commit().await?;
         Ok(document)
     }
@@ -162,6 +187,7 @@ impl Stock {
         draft.state = State::Deleted;
         store(&change, &mut draft).await?;
         note(&change, id, who, "deleted", String::new()).await?;
+        note_in_trail(&change, who, "deleted", &draft).await?;
         Ok(change.to.commit().await?)
     }
 

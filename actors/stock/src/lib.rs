@@ -38,6 +38,7 @@ use link::requests::Question;
 use messages::v1::exchange::StockDocument;
 use migrations::database::Database;
 use program::feature::{Grown, Host};
+use program::recovery::Recovery;
 use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
@@ -46,6 +47,16 @@ use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
 use web::texts::{Language, Texts, Words};
 
 use crate::pages::{Desk, Office};
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "stock",
+    comes_back: &[],
+    jumps: &["stock-documents"],
+    loses: &["stock-documents", "stock-setup"],
+    own_routes: &["/stock", "/api/v1/stock"],
+};
+/// A store only passes visits on.
+pub const STORE_RECOVERY: Recovery = Recovery { jumps: &[], loses: &[], ..RECOVERY };
 
 static TEXTS: LazyLock<Texts> = web::locales!("stock.ftl");
 const FOLLOW_EVERY: Duration = Duration::from_secs(2);
@@ -63,14 +74,15 @@ pub struct Ports {
 
 /// At the head office. In a process that `follows`, `stock/sales` posts receipts; while it is down, stock only lags.
 pub fn grow(host: &mut Host, ports: Ports, follows: bool) -> Grown {
-    let office = Office { stock: Stock::new(host.database.clone(), host.clock.clone()), ports };
+    let office =
+        Office { stock: Stock::new(host.database.clone(), host.clock.clone()), ports, trail: host.trail.clone() };
     host.answer = Arc::new(pages::relay::Answers { office: office.clone(), next: host.answer.clone() });
     if follows {
         let stock = office.stock.clone();
         host.tree.group("stock", Strategy::OneForOne);
         host.tree.child(Chore::spec("stock/sales", FOLLOW_EVERY, FOLLOW_EVERY, async move || stock.follow().await));
     }
-    Ok(Some(pages::pages(Desk::Here(office))))
+    Ok(Some(pages::pages(Desk::Here(Box::new(office)))))
 }
 
 /// At a store server.

@@ -38,6 +38,7 @@ impl ItemNeed {
 pub(crate) async fn of_store(
     db: &impl ConnectionTrait,
     store: &str,
+    reader_stores: &web::rights::Stores,
     now: DateTime<FixedOffset>,
 ) -> Result<BTreeMap<String, ItemNeed>, DbErr> {
     let (mut all, today) = (BTreeMap::<String, ItemNeed>::new(), now.date_naive());
@@ -69,7 +70,7 @@ pub(crate) async fn of_store(
             it.is_on_the_way |= document.kind == Kind::Transfer;
         }
     }
-    let (mut terms, suppliers) = (setup::terms(db, store, None).await?, setup::suppliers(db).await?);
+    let (mut terms, suppliers) = (setup::terms(db, store, None, reader_stores).await?, setup::suppliers(db).await?);
     for (item, ItemNeed { need, terms: own, .. }) in &mut all {
         *own = terms.remove(item).unwrap_or_default();
         let supplier = own.supplier.as_ref().and_then(|id| suppliers.get(id));

@@ -16,16 +16,19 @@ mod visit;
 
 use actix_web::web::{Payload, Query};
 use actix_web::{HttpMessage, HttpRequest, HttpResponse, http};
+use domain::stock::document::LINES_MAX;
 use domain::validation::Mistake;
 use futures_util::future::BoxFuture;
 use link::requests::Question;
+use program::recovery::{TrailWriter, action_of};
 use runtime::reference::ActorRef;
+use web::body::{self, BodyError, FORM_TYPE, Format, JsonLimits};
 use web::forms::Filled;
 use web::page::{Ground, Page};
 use web::refusal::Refusal;
 use web::report::export::attachment;
 use web::rights::Right::{self, ChangeCatalogue, KeepStock, ManageStock, ViewStock};
-use web::routes::{Guarded, get, post};
+use web::routes::{Accepted, Guarded, get, post};
 use web::sheet::{Html, Told, seen_at};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Texts, Words};
@@ -45,20 +48,27 @@ const MARGINS: &str = "/stock/margins";
 const REPORTS: &str = "/stock/reports";
 const PERIODS: &str = "/stock/periods";
 const SCAN: &str = "/stock/scan";
+const API_SCANS: &str = "/api/v1/stock/scans";
+const API_DOCUMENTS: &str = "/api/v1/stock/documents";
 const MENU: [MenuItem; 1] = [MenuItem { href: STOCK, label: "menu-stock", right: ViewStock, group: MenuGroup::Stock }];
 /// An invoice of 100,000 lines.
 const BODY_BYTES_MAX: usize = 16 << 20;
+/// A page of a document has 200 lines.
+const FORM_BYTES_MAX: usize = 1 << 20;
+/// It leaves room for a line too many, so that the refusal can speak of lines.
+const DOCUMENT_LIMITS: JsonLimits = JsonLimits { containers: LINES_MAX + 1_000, values: 12 * LINES_MAX };
 
 /// What draws the pages.
 #[derive(Clone)]
 pub(crate) struct Office {
     pub(crate) stock: Stock,
     pub(crate) ports: Ports,
+    pub(crate) trail: TrailWriter,
 }
 
 #[derive(Clone)]
 pub(crate) enum Desk {
-    Here(Office),
+    Here(Box<Office>),
     Above(ActorRef<Question>),
 }
 
@@ -99,8 +109,8 @@ views! {
     PERIODS, true, ManageStock, periods::close;
     SCAN, false, KeepStock, phone::page;
     "/stock/scan/items", false, KeepStock, phone::items;
-    "/api/v1/stock/scans", true, KeepStock, phone::scans;
-    "/api/v1/stock/documents", true, KeepStock, listing::enter;
+    API_SCANS, true, KeepStock, phone::scans;
+    API_DOCUMENTS, true, KeepStock, listing::enter;
 }
 
 pub(crate) fn pages(desk: Desk) -> Pages {
@@ -133,13 +143,22 @@ async fn serve(
             .unwrap_or_default()
     };
     let bytes_max = if matches!(*page, Desk::Here(_)) { BODY_BYTES_MAX } else { relay::BYTES_MAX };
-    let body = body
-        .to_bytes_limited(bytes_max)
-        .await
-        .map_err(|_| Refusal::too_large(page.words.with("too-large", [("max", (bytes_max >> 10).into())])).as_json())?;
-    let mut body = body.map_err(|error| Refusal::bad_request(error.to_string()))?.to_vec();
-    let is_form = request.content_type() == "application/x-www-form-urlencoded" && !request.path().starts_with("/api/");
-    let is_form = is_form && request.path() != LINES_FILE;
+    let path = request.match_pattern().unwrap_or_default();
+    let format = match path.as_str() {
+        LINES_FILE => Format::File,
+        API_DOCUMENTS => Format::Json(DOCUMENT_LIMITS),
+        API_SCANS => Format::Json(JsonLimits::USUAL),
+        _ => Format::Form,
+    };
+    let bytes_max = if matches!(format, Format::Form) { bytes_max.min(FORM_BYTES_MAX) } else { bytes_max };
+    let body = body::read(&request, body.into_inner(), bytes_max, format).await.map_err(|error| match error {
+        BodyError::TooManyBytes(_) => {
+            Refusal::too_large(page.words.with("too-large", [("max", (bytes_max >> 10).into())])).as_json()
+        }
+        other => other.refusal().for_request(&request),
+    });
+    let mut body = body?;
+    let is_form = matches!(format, Format::Form) && request.content_type() == FORM_TYPE;
     let form = if is_form { pairs(&String::from_utf8_lossy(&std::mem::take(&mut body))) } else { Filled::new() };
     let (visitor, is_post) = (&page.visitor, request.method() == http::Method::POST);
     let asked = Asked {
@@ -147,14 +166,14 @@ async fn serve(
         role: visitor.role,
         language: visitor.language,
         now: page.site.clock.now(),
-        path: request.match_pattern().unwrap_or_default(),
+        path,
         is_post,
         query: pairs(request.query_string()),
         form,
     };
     let is_for_script = asked.path == LINES_FILE || asked.path.starts_with("/api/");
     let (reply, body) = match &*page {
-        Desk::Here(office) => reply(Visit::new(office.clone(), asked, visitor.stores.clone(), body)).await,
+        Desk::Here(office) => reply(Visit::new(Office::clone(office), asked, visitor.stores.clone(), body)).await,
         Desk::Above(above) => relay::ask(above, &page.words, &asked, &body).await,
     };
     match reply {
@@ -197,6 +216,15 @@ async fn reply(mut visit: Visit) -> (relay::Head, Vec<u8>) {
         Ok(()) => view(&visit).await,
         Err(error) => Err(error.into()),
     };
+    // Documents write the trail themselves.
+    if is_post
+        && matches!(answer, Ok(Reply::Go(_)))
+        && [ITEM, SUPPLIERS, MARGINS, PERIODS].contains(&visit.asked.path.as_str())
+    {
+        let form = [visit.asked.query.clone(), visit.asked.form.clone()].concat();
+        let request = Accepted { who: visit.asked.who.clone(), path: visit.asked.path.clone(), form };
+        visit.office.trail.note(action_of(crate::RECOVERY.area, &request));
+    }
     if let (Err(Error::Invalid(mistake)), Some(page)) = (&answer, find(&visit, false).filter(|_| is_post)) {
         let refusal = Refusal::against_rules(said(&visit.words, mistake));
         visit.told = Told::refused(refusal, std::mem::take(&mut visit.asked.form));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::DbErr;
 
 use crate::ledger::Cause;
 use crate::rows::{self, sum, values};
@@ -20,39 +20,50 @@ async fn advance(change: &Change, store: &str, reached_ms: &mut Option<i64>, at_
     Ok(())
 }
 
+/// Computes one store again, or all. Closed days stay.
+pub(crate) async fn compute(change: &Change, only: Option<&str>) -> Result<(), Error> {
+    let chosen = if only.is_some() { "store = ?" } else { "store <> ?" };
+    let store = only.unwrap_or_default();
+    let (to, closed) = (&change.to, change.closed.unwrap_or_default());
+    for table in ["stock_movement", "stock_balance", "stock_cursor"] {
+        rows::run(to, &format!("DELETE FROM {table} WHERE {chosen}"), values![store]).await?;
+    }
+    let reset = format!("UPDATE stock_store SET average = 0, fifo = 0, in_stock = 0, negative = 0 WHERE {chosen}");
+    rows::run(to, &reset, values![store]).await?;
+    rows::run(to, &format!("DELETE FROM stock_day WHERE day > ? AND {chosen}"), values![closed, store]).await?;
+    // Movements of closed days are booked to the first open day, so that day starts with their opposite.
+    let sums = ["quantity", "average", "fifo", "sold", "revenue"].map(|column| format!("-{}", sum(column))).join(", ");
+    let text = format!(
+        "INSERT INTO stock_day SELECT store, ?, kind, item, about, {sums} FROM stock_day WHERE {chosen} \
+         GROUP BY store, kind, item, about"
+    );
+    rows::run(to, &text, values![closed.succ_opt(), store]).await?;
+    // Documents and receipts go in together, in about the order of time. Either first would make all of the other late.
+    let stores =
+        rows::all::<String>(to, &format!("SELECT store FROM stock_store WHERE {chosen}"), values![store]).await?;
+    let mut reached: BTreeMap<String, Option<i64>> = stores.into_iter().map(|store| (store, Some(i64::MIN))).collect();
+    let posted = format!(
+        "SELECT id FROM stock_document WHERE state = 'posted' AND kind <> 'order' AND {chosen} ORDER BY day, id"
+    );
+    for id in rows::all::<i64>(to, &posted, values![store]).await? {
+        let document = documents::get(to, id).await?;
+        let (store, at_ms) = (&document.store, document.at.unwrap_or_default().timestamp_millis());
+        advance(change, store, reached.entry(store.clone()).or_default(), at_ms).await?;
+        documents::posting::book(change, &document, document.movements(), Cause::Rebuild).await?;
+    }
+    for (store, reached_ms) in &mut reached {
+        advance(change, store, reached_ms, i64::MAX).await?;
+    }
+    Ok(())
+}
+
 impl Stock {
     /// Closed days stay. Returns how many balances there are, and how many of them differ from before.
     pub async fn rebuild(&self) -> Result<(usize, usize), Error> {
         self.catch_up().await?;
         let before = self.fingerprints().await?;
         let change = self.begin().await?;
-        let (to, closed) = (&change.to, change.closed.unwrap_or_default());
-        for table in ["stock_movement", "stock_balance", "stock_cursor"] {
-            to.execute_unprepared(&format!("DELETE FROM {table}")).await?;
-        }
-        to.execute_unprepared("UPDATE stock_store SET average = 0, fifo = 0, in_stock = 0, negative = 0").await?;
-        rows::run(to, "DELETE FROM stock_day WHERE day > ?", values![closed]).await?;
-        // Movements of closed days are booked to the first open day, so that day starts with their opposite.
-        let sums =
-            ["quantity", "average", "fifo", "sold", "revenue"].map(|column| format!("-{}", sum(column))).join(", ");
-        let text = format!(
-            "INSERT INTO stock_day SELECT store, ?, kind, item, about, {sums} FROM stock_day GROUP BY store, kind, item, about"
-        );
-        rows::run(to, &text, values![closed.succ_opt()]).await?;
-        // Documents and receipts go in together, in about the order of time. Either first would make all of the other late.
-        let stores = rows::all::<String>(to, "SELECT store FROM stock_store", values![]).await?;
-        let mut reached: BTreeMap<String, Option<i64>> =
-            stores.into_iter().map(|store| (store, Some(i64::MIN))).collect();
-        let posted = "SELECT id FROM stock_document WHERE state = 'posted' AND kind <> 'order' ORDER BY day, id";
-        for id in rows::all::<i64>(to, posted, values![]).await? {
-            let document = documents::get(to, id).await?;
-            let (store, at_ms) = (&document.store, document.at.unwrap_or_default().timestamp_millis());
-            advance(&change, store, reached.entry(store.clone()).or_default(), at_ms).await?;
-            documents::posting::book(&change, &document, document.movements(), Cause::Rebuild).await?;
-        }
-        for (store, reached_ms) in &mut reached {
-            advance(&change, store, reached_ms, i64::MAX).await?;
-        }
+        compute(&change, None).await?;
         change.to.commit().await?;
         let after = self.fingerprints().await?;
         let gone = before.keys().filter(|key| !after.contains_key(*key)).count();

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use chrono::{DateTime, NaiveDate, NaiveTime};
 use domain::numbers::Numbers;
 use domain::receipt::ReceiptKind;
 use domain::stock::recipe::Recipes;
@@ -9,7 +10,7 @@ use domain::stock::{Key, Kind, Movement, PER_LINE};
 use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
 use migrations::bulk::{self, Shape};
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::DbErr;
 use tokio::time::{Duration, Instant, sleep};
 
 use crate::ledger::{Booking, Cause};
@@ -19,6 +20,8 @@ use crate::{Change, Stock, documents, setup};
 /// Of one transaction. Incoming receipts wait for it if the database is a file.
 const STEP_RECEIPTS: usize = 500;
 const STEP_STORES: usize = 50;
+/// A till's clock may be this far ahead of the head office's.
+const AHEAD_MAX_MS: i64 = 15 * 60_000;
 /// Of each till in a step, however many tills the store has.
 const TILL_RECEIPTS_MIN: usize = 25;
 /// More receipts a second than this are a backlog coming in. Posting then rests [`REST`] times as long as it works.
@@ -127,7 +130,7 @@ pub(crate) async fn post_store(change: &Change, store: &str, cause: Cause) -> Re
     let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok((0, None)) };
     let (limit, mut tills) = ((STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN), Vec::new());
     for till in changed {
-        tills.push(read_till(&change.to, till, limit).await?);
+        tills.push(read_till(change, till, limit).await?);
     }
     // All tills advance together. One that ran ahead would make every receipt of the others a late one.
     let ends = tills.iter().filter(|till| till.has_more).filter_map(|till| till.receipts.iter().map(|it| it.1).max());
@@ -145,7 +148,8 @@ pub(crate) async fn post_store(change: &Change, store: &str, cause: Cause) -> Re
             if at_ms >= since_ms {
                 till.posted.insert(sequence);
                 let is_closed = matches!(kind.as_str(), "sale" | "return");
-                receipts.extend(is_closed.then(|| from_body::<Receipt>(&body)).transpose().map_err(unreadable)?);
+                let receipt = is_closed.then(|| from_body::<Receipt>(&body)).transpose().map_err(unreadable)?;
+                receipts.extend(receipt.map(|receipt| dated(receipt, at_ms)));
             }
         }
         has_more |= till.has_more;
@@ -164,7 +168,18 @@ pub(crate) async fn post_store(change: &Change, store: &str, cause: Cause) -> Re
     Ok((count, has_more.then_some(until_ms)))
 }
 
-async fn read_till(db: &impl ConnectionTrait, changed: Changed, limit: usize) -> Result<Till, DbErr> {
+/// A receipt cannot be from the future, or from long before its business day. One that says so has the time of a wrong
+/// clock, and counts from its arrival: otherwise it would come off every later stocktake, or never.
+fn corrected_ms(at_ms: i64, business_day: NaiveDate, now_ms: i64) -> Option<i64> {
+    const DAY_MS: i64 = 86_400_000;
+    let day_ms = business_day.and_time(NaiveTime::MIN).and_utc().timestamp_millis();
+    let is_wrong = at_ms > now_ms + AHEAD_MAX_MS || at_ms < day_ms - 2 * DAY_MS;
+    is_wrong.then(|| now_ms.min(day_ms + 2 * DAY_MS))
+}
+
+async fn read_till(change: &Change, changed: Changed, limit: usize) -> Result<Till, DbErr> {
+    let db = &change.to;
+    let now_ms = change.now.timestamp_millis();
     let (store, number, since_ms, last, version, known, seen, posted) = changed;
     let numbers = |text: Option<String>| text.map_or_else(|| Ok(Numbers::default()), |text| from_json(&text));
     let mut till =
@@ -179,16 +194,40 @@ async fn read_till(db: &impl ConnectionTrait, changed: Changed, limit: usize) ->
         before.into_iter().for_each(|before| till.seen.insert_all(1, before));
     }
     for (first, last) in till.seen.gaps(last) {
-        let text = "SELECT sequence, at_ms, kind, body FROM receipt WHERE store = ? AND till = ? \
+        let text = "SELECT sequence, r.at_ms, d.at_ms, business_day, kind, body FROM receipt r \
+                    LEFT JOIN stock_redated d USING (store, till, sequence) WHERE store = ? AND till = ? \
                     AND sequence BETWEEN ? AND ? ORDER BY sequence LIMIT ?";
         let room = i64::try_from(limit - till.receipts.len()).unwrap_or_default();
-        till.receipts.extend(rows::all(db, text, values![&store, number, first, last, room]).await?);
+        let found: Vec<(i64, i64, Option<i64>, _, _, _)> =
+            rows::all(db, text, values![&store, number, first, last, room]).await?;
+        for (sequence, at_ms, redated_ms, business_day, kind, body) in found {
+            // A head office whose own clock is before its first document is no judge of time.
+            let corrected =
+                corrected_ms(at_ms, business_day, now_ms).filter(|_| redated_ms.is_none() && now_ms >= since_ms);
+            if let Some(at_ms) = corrected {
+                rows::run(
+                    db,
+                    "INSERT INTO stock_redated VALUES (?, ?, ?, ?)",
+                    values![&store, number, sequence, at_ms],
+                )
+                .await?;
+            }
+            till.receipts.push((sequence, redated_ms.or(corrected).unwrap_or(at_ms), kind, body));
+        }
         till.has_more = till.receipts.len() == limit;
         if till.has_more {
             break;
         }
     }
     Ok(till)
+}
+
+fn dated(receipt: Receipt, at_ms: i64) -> Receipt {
+    if receipt.at.timestamp_millis() == at_ms {
+        return receipt;
+    }
+    let at = DateTime::from_timestamp_millis(at_ms).map_or(receipt.at, |at| at.with_timezone(receipt.at.offset()));
+    Receipt { at, business_day: receipt.business_day.min(at.date_naive()), ..receipt }
 }
 
 fn add_receipt(receipt: &Receipt, recipes: &Recipes, booking: &mut Booking<'_>, movements: &mut Vec<Movement>) {

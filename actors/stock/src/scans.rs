@@ -142,7 +142,8 @@ impl Stock {
                 }
             }
             if added > 0 {
-                fill_prices(&change.to, &mut document).await?;
+                fill_prices(&change.to, &mut document, stores).await?;
+                documents::note_in_trail(&change, who, "saved", &document).await?;
                 documents::store(&change, &mut document).await?;
                 note_once(&change, document.id, who).await?;
             }
@@ -180,10 +181,15 @@ async fn take(
 }
 
 /// Lines without a price get that of the item's last delivery.
-pub(crate) async fn fill_prices(db: &impl sea_orm::ConnectionTrait, document: &mut Document) -> Result<(), DbErr> {
+pub(crate) async fn fill_prices(
+    db: &impl sea_orm::ConnectionTrait,
+    document: &mut Document,
+    reader_stores: &Stores,
+) -> Result<(), DbErr> {
     let unpriced = document.lines.iter().filter(|line| document.kind.has_supplier() && line.price.is_none());
     let terms: BTreeMap<_, _> =
-        setup::terms(db, &document.store, Some(unpriced.map(|line| line.item.as_str()).collect())).await?;
+        setup::terms(db, &document.store, Some(unpriced.map(|line| line.item.as_str()).collect()), reader_stores)
+            .await?;
     for line in &mut document.lines {
         line.price = line.price.or(terms.get(&line.item).and_then(|terms| terms.price));
     }

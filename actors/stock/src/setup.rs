@@ -15,6 +15,7 @@ use domain::validation::{Mistake, check_count, check_range, check_text};
 use messages::v1::business::Directory;
 use migrations::bulk::{self, Shape};
 use sea_orm::{ConnectionTrait, DbErr};
+use web::rights::Stores;
 
 use crate::rows::{self, from_json, to_json, values};
 use crate::{Change, Error, Stock, ledger};
@@ -113,6 +114,7 @@ pub(crate) async fn terms(
     db: &impl ConnectionTrait,
     store: &str,
     items: Option<Vec<&str>>,
+    reader_stores: &Stores,
 ) -> Result<BTreeMap<String, Terms>, DbErr> {
     let text = "SELECT store, item, supplier, price, pack, least_stock FROM stock_terms WHERE store IN ('', ?)";
     type Row = (String, String, Option<String>, Option<i64>, Option<i64>, Option<i64>);
@@ -123,6 +125,8 @@ pub(crate) async fn terms(
     let mut all = BTreeMap::<String, Terms>::new();
     for (of, item, supplier, price, pack, least) in found {
         let [pack, least] = [pack, least].map(|it| it.map(Quantity::from_thousandths));
+        // The chain's last price is what some store has paid, which users of other stores must not learn.
+        let price = price.filter(|_| !of.is_empty() || reader_stores.is_all());
         // Both have three decimals.
         let price = price.and_then(|it| Price::from_decimal_exact(Quantity::from_thousandths(it).to_decimal()));
         let (new, known) = (Terms { supplier, price, pack, least }, all.remove(&item).unwrap_or_default());
@@ -138,7 +142,7 @@ pub(crate) async fn learn(change: &Change, document: &Document) -> Result<(), Db
     let articles: BTreeMap<_, _> =
         lines().filter(|it| !it.article.is_empty()).map(|it| (&it.article, &it.item)).collect();
     let (to, supplier) = (&change.to, &document.party);
-    let chain = terms(to, "", Some(prices.keys().map(|item| item.as_str()).collect())).await?;
+    let chain = terms(to, "", Some(prices.keys().map(|item| item.as_str()).collect()), &Stores::default()).await?;
     let mut learned = Vec::new();
     for (item, price) in prices {
         // A store names its supplier only if that is not the chain's, so that a change for the chain reaches it.
@@ -234,7 +238,9 @@ impl Stock {
         let all = suppliers(&to).await?;
         supplier.check(&all)?;
         let Supplier { id, name, tax_number, contact, lead_days, interval_days } = supplier;
-        let id = if id.is_empty() { (all.len() + 1).to_string() } else { id };
+        let highest = all.keys().filter_map(|id| id.parse().ok()).max().unwrap_or(0);
+        let id =
+            if id.is_empty() { migrations::counters::next(&to, "supplier", highest).await?.to_string() } else { id };
         bulk::write(
             &to,
             &SUPPLIER,

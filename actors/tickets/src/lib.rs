@@ -42,7 +42,16 @@ pub mod writer;
 
 use std::sync::LazyLock;
 
+use program::recovery::Recovery;
 use web::texts::{Language, Texts, Words};
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "tickets",
+    comes_back: &["venue", "sessions"],
+    jumps: &["sessions"],
+    loses: &["write-offs"],
+    own_routes: &["/gate", "/sessions", "/halls", "/tickets/setup", "/tickets/sales", "/book", "/api/v1/tickets"],
+};
 
 /// The database, in the folder of the store server and of each till.
 pub const FILE: &str = "tickets.sqlite";

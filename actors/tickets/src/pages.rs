@@ -23,7 +23,7 @@ use web::refusal::Refusal;
 use web::rights::ManageTickets;
 use web::rights::Right::{AdmitGuests, ManageTickets as Manage, ViewSales};
 use web::routes::{Guarded, delete, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::{Texts, Words};
 
 use crate::Now;
@@ -50,7 +50,15 @@ impl Ground for TicketServer {
 }
 
 pub fn pages(server: TicketServer) -> Pages {
-    Pages::new(&MENU, routes, server).described(include_str!("../openapi.json"))
+    let awaited = server.awaited.clone();
+    Pages::new(&MENU, routes, server).described(include_str!("../openapi.json")).banner(move |words, _| {
+        let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
+        (!numbers.is_empty()).then(|| Banner {
+            text: words.with("tills-awaited", [("name", numbers.into())]),
+            href: tills::PATH,
+            is_urgent: true,
+        })
+    })
 }
 
 fn routes() -> Vec<Guarded> {
@@ -110,7 +118,7 @@ impl TicketServer {
         self.venue.run(step).await.map_err(|refused| match refused {
             Refused::NoSession | Refused::NoBooking | Refused::NoTicket => Refusal::not_found(refused.said(words)),
             Refused::SeatTaken(_) => Refusal::conflict(refused.said(words)),
-            Refused::NoAnswer => Refusal::busy(refused.said(words)),
+            Refused::NoAnswer | Refused::TillsAwaited(_) => Refusal::busy(refused.said(words)),
             _ => Refusal::against_rules(refused.said(words)),
         })
     }

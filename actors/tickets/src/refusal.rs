@@ -36,6 +36,10 @@ pub enum Refusal {
     ClaimLost,
     NeedsServer,
     NeedsOther,
+    /// After a restore, with the numbers of the tills that have yet to report their sales.
+    TillsAwaited(String),
+    /// One visitor of the public page may hold this many seats.
+    VisitorLimit(u32),
     /// Too much waits for the server or the printer.
     Backlog,
     /// It may have been done all the same.
@@ -51,9 +55,9 @@ impl Refusal {
     pub fn said(&self, words: &Words) -> String {
         use Refusal::*;
         let (name, number) = match self {
-            SeatTaken(name) | NoPrice(name) | GateAway(name) => (name.as_str(), 0),
+            SeatTaken(name) | NoPrice(name) | GateAway(name) | TillsAwaited(name) => (name.as_str(), 0),
             TooFew(name, number) | SeasonNeeds(name, number) => (name.as_str(), *number),
-            NoneTogether(number) | SeatCount(number) | BadName(number) => ("", *number),
+            NoneTogether(number) | SeatCount(number) | BadName(number) | VisitorLimit(number) => ("", *number),
             _ => ("", 0),
         };
         let key = format!("refusal-{}", self.code().replace('_', "-"));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use chrono::{NaiveDateTime, TimeDelta};
+use chrono::{NaiveDateTime, SubsecRound, TimeDelta};
 use domain::ids::TillId;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
@@ -140,6 +140,10 @@ pub struct Setup {
     pub doors_minutes: u32,
     /// How much of a session the public page may reserve; 0 closes the page.
     pub public_percent: u32,
+    /// The most seats that one visitor of the public page may hold, in all sessions together; 0 for no limit.
+    pub visitor_seats: u32,
+    /// A reservation from the public page ends after this long; 0 keeps it as long as any other.
+    pub collect_hours: u32,
 }
 
 impl Default for Setup {
@@ -156,6 +160,8 @@ impl Default for Setup {
             release_minutes: 30,
             doors_minutes: 45,
             public_percent: 0,
+            visitor_seats: 20,
+            collect_hours: 72,
         }
     }
 }
@@ -207,6 +213,12 @@ impl Setup {
         session.starts - TimeDelta::minutes(self.release_minutes.into())
     }
 
+    /// When a reservation ends that the public page takes now.
+    pub(crate) fn collected_by(&self, session: &Session, now: crate::Now) -> NaiveDateTime {
+        let term = now.naive_local().trunc_subsecs(0) + TimeDelta::hours(self.collect_hours.into());
+        if self.collect_hours == 0 { self.released(session) } else { term.min(self.released(session)) }
+    }
+
     pub fn gate_at(&self, till: TillId) -> Option<&Gate> {
         self.gates.iter().find(|gate| gate.till() == Some(till))
     }
@@ -250,6 +262,7 @@ impl Setup {
         require!(self.pretix.iter().all(|it| crate::code::pretix::key(&it.key).is_some()), "", "bad-key");
         let minutes = [(self.hold_minutes, 1), (self.release_minutes, 0), (self.doors_minutes, 0)];
         minutes.into_iter().try_for_each(|(minutes, least)| within("min", minutes, least, MINUTES_MAX))?;
+        within("h", self.collect_hours, 0, 366 * 24)?;
         within("%", self.public_percent, 0, 100)
     }
 }

@@ -11,6 +11,7 @@ use link::bell::Bell;
 use link::requests::{Answer, Question, TICKETS};
 use migrations::database::Database;
 use program::feature::Host;
+use program::recovery::RedoOutcome;
 use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::node::Tree;
@@ -23,7 +24,7 @@ use crate::counter::Counter;
 use crate::line::Line;
 use crate::office::Office;
 use crate::refusal::Refusal;
-use crate::venue::Venue;
+use crate::venue::{Venue, recovery};
 use crate::writer::Door;
 
 const TICK_EVERY: Duration = Duration::from_secs(1);
@@ -43,6 +44,8 @@ pub struct TicketServer {
     pub venue: Door<Venue>,
     /// For reports.
     pub database: Database,
+    /// After a restore, the tills that have yet to report their sales.
+    pub(crate) awaited: watch::Receiver<Vec<TillId>>,
     pub clock: Clock,
     /// The store server's database, which has the till settings.
     pub(crate) settings: Database,
@@ -58,8 +61,16 @@ pub fn grow(host: &mut Host, database: Database) -> Result<TicketServer, String>
     }
     let agents = Arc::new(agents.into_iter().map(|(name, token)| (name, blake3::hash(token.as_bytes()))).collect());
     let (tree, clock) = (host.tree.group("tickets", Strategy::OneForOne), host.clock.clone());
-    let venue: Door<Venue> =
-        Door::grow(tree, ["tickets/server", "ticket_server"], database.clone(), clock.clone(), |_| {});
+    let (publish, awaited) = watch::channel(Vec::new());
+    let publish = move |venue: &Venue| drop(publish.send_replace(venue.awaited()));
+    let venue: Door<Venue> = Door::grow(
+        tree,
+        ["tickets/server", "ticket_server"],
+        database.clone(),
+        clock.clone(),
+        Some(host.trail.clone()),
+        publish,
+    );
     let ticked = venue.clone();
     tree.child(Chore::spec("tickets/expiry", TICK_EVERY, TICK_EVERY, async move || {
         let tick = ticked.run(|venue, now| {
@@ -68,8 +79,25 @@ pub fn grow(host: &mut Host, database: Database) -> Result<TicketServer, String>
         });
         tick.await.map_err(|refusal: Refusal| refusal.code())
     }));
+    take_part_in_restores(host, &venue);
     host.answer = Arc::new(Machines { venue: venue.clone(), next: host.answer.clone() });
-    Ok(TicketServer { settings: host.database.clone(), venue, database, clock, agents })
+    Ok(TicketServer { settings: host.database.clone(), venue, database, awaited, clock, agents })
+}
+
+fn take_part_in_restores(host: &Host, venue: &Door<Venue>) {
+    let failed = |refusal: Refusal| std::io::Error::other(refusal.code());
+    let door = venue.clone();
+    host.restore_steps.prepare(recovery::REDO, async move || {
+        let prepared = door.run(|venue, _| {
+            venue.restored(Clock::system().now_ms().unsigned_abs());
+            Ok(())
+        });
+        Ok(prepared.await.map_err(failed)?)
+    });
+    let door = venue.clone();
+    host.restore_steps.redo(recovery::REDO, async move |change| {
+        Ok(RedoOutcome::done_if(door.run(|venue, now| Ok(venue.redo(change, now))).await.map_err(failed)?))
+    });
 }
 
 /// Takes the requests of tills and gates off the link.
@@ -103,11 +131,17 @@ pub fn grow_office(
     server: ActorRef<Question>,
 ) -> Office {
     let (tree, (publish, views)) = (tree.group("tickets", Strategy::OneForOne), watch::channel(Arc::default()));
-    let counter =
-        Door::grow(tree, ["tickets/counter", "ticket_counter"], database, clock.clone(), move |counter: &Counter| {
+    let counter = Door::grow(
+        tree,
+        ["tickets/counter", "ticket_counter"],
+        database,
+        clock.clone(),
+        None,
+        move |counter: &Counter| {
             let view = Arc::new(counter.view());
             publish.send_if_modified(|shown| std::mem::replace(shown, view) != *shown);
-        });
+        },
+    );
     let office = Office { till, counter, views, clock: clock.clone(), server, bell: Bell::new() };
     let own = office.clone();
     tree.child(ChildSpec::of("tickets/line", "ticket_line", move || Line { office: own.clone(), task: None }));

@@ -8,6 +8,7 @@ mod claims;
 mod gates;
 mod marks;
 pub mod planning;
+pub(crate) mod recovery;
 pub mod sales;
 mod sync;
 
@@ -16,6 +17,7 @@ use std::sync::Arc;
 
 use chrono::TimeDelta;
 use domain::ids::TillId;
+use migrations::trail::Action;
 use sea_orm::Statement;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -64,6 +66,8 @@ struct Machine {
     gate: (u64, bool),
     /// Who has asked to write it off.
     write_off: Option<String>,
+    /// The server was restored, and this machine has not yet reported its sales again.
+    is_awaited: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -105,6 +109,11 @@ pub struct Venue {
     /// See [`News::run`](crate::wire::News::run).
     run: u64,
     log: Log,
+    /// The machines that have been told of this run.
+    informed: BTreeSet<TillId>,
+    /// For the trail, after the next commit.
+    actions: Vec<Action>,
+    is_redoing: bool,
 }
 
 impl State for Venue {
@@ -132,6 +141,10 @@ impl State for Venue {
 
     fn statements(&mut self) -> Vec<Statement> {
         std::mem::take(&mut self.log).statements()
+    }
+
+    fn actions(&mut self) -> Vec<Action> {
+        std::mem::take(&mut self.actions)
     }
 
     fn observe(&self) -> Value {

@@ -90,6 +90,8 @@ pub struct Report {
     pub watching: Option<SessionId>,
     /// False from the tills of earlier releases, which get a programme of their own.
     pub has_named_taxes: bool,
+    /// The last [`News::run`] that it has heard of. Tills of earlier releases do not say.
+    pub run: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

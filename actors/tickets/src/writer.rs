@@ -8,6 +8,8 @@ use std::sync::Arc;
 use actix::Message;
 use futures_util::TryStreamExt;
 use migrations::database::Database;
+use migrations::trail::Action;
+use program::recovery::TrailWriter;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::node::Tree;
@@ -34,6 +36,11 @@ pub trait State: Default + Unpin + 'static {
     fn statements(&mut self) -> Vec<Statement> {
         Vec::new()
     }
+    /// What the trail gets after that commit.
+    fn actions(&mut self) -> Vec<Action> {
+        Vec::new()
+    }
+
     fn observe(&self) -> serde_json::Value;
 }
 
@@ -59,6 +66,7 @@ struct Writer<S> {
     state: S,
     replies: Vec<Reply>,
     publish: Publish<S>,
+    trail: Option<TrailWriter>,
 }
 
 /// How a writer is reached.
@@ -77,15 +85,17 @@ impl<S: State> Door<S> {
         [path, kind]: [&'static str; 2],
         database: Database,
         clock: Clock,
+        trail: Option<TrailWriter>,
         publish: impl Fn(&S) + 'static,
     ) -> Door<S> {
         let publish: Publish<S> = Arc::new(publish);
         let open = move || {
             let (database, clock, publish) = (database.clone(), clock.clone(), publish.clone());
+            let trail = trail.clone();
             async move {
                 let state = load(&database, clock.now()).await.map_err(StartError::new)?;
                 publish(&state);
-                Ok(Writer { database, clock, state, replies: Vec::new(), publish })
+                Ok(Writer { database, clock, state, replies: Vec::new(), publish, trail })
             }
         };
         Door(tree.child(ChildSpec::new(path, kind, open).mailbox(MAILBOX, Overflow::Refuse)).reference())
@@ -164,6 +174,9 @@ impl<S: State> Writer<S> {
             tracing::error!(%error, "tickets cannot be stored");
             self.replies.clear();
             self.state = load(&self.database, self.clock.now()).await.expect("the state is what the database holds");
+        }
+        if let Some(trail) = &self.trail {
+            self.state.actions().into_iter().for_each(|action| trail.note(action));
         }
         (self.publish)(&self.state);
         self.replies.drain(..).for_each(|reply| reply());

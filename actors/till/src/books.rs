@@ -185,14 +185,14 @@ impl Books {
 
     /// Refuses if the clock is behind the journal, so that no document gets a wrong time.
     pub(crate) fn clock_is_right(&self) -> Result<(), TillError> {
-        let now = self.now();
-        let Some(last) = self.standing.latest_ms.filter(|last| now.timestamp_millis() + CLOCK_BACK_MAX_MS < *last)
-        else {
-            return Ok(());
-        };
-        let last = self.clock.local(last);
-        let text = |at: DateTime<FixedOffset>| at.format("%Y-%m-%d %H:%M").to_string();
-        Err(refused(Refusal::ClockSetBack { now: text(now), last: text(last) }))
+        let Some(last) = self.entry_ahead_of_clock() else { return Ok(()) };
+        Err(refused(Refusal::ClockSetBack { now: to_the_minute(self.now()), last: to_the_minute(last) }))
+    }
+
+    /// The time of the journal's latest entry, if the clock is well behind it.
+    pub(crate) fn entry_ahead_of_clock(&self) -> Option<DateTime<FixedOffset>> {
+        let last = self.standing.latest_ms.filter(|last| self.now().timestamp_millis() + CLOCK_BACK_MAX_MS < *last);
+        last.map(|last| self.clock.local(last))
     }
 
     /// On a nearly full disk no new receipt is opened; the open one still has room to finish.
@@ -380,4 +380,8 @@ pub(crate) fn refused(refusal: Refusal) -> TillError {
 
 pub(crate) fn not_read(error: DbErr) -> TillError {
     TillError::NotStored { reason: store::sentence(&error) }
+}
+
+pub(crate) fn to_the_minute(at: DateTime<FixedOffset>) -> String {
+    at.format("%Y-%m-%d %H:%M").to_string()
 }

@@ -160,7 +160,9 @@ impl Till {
             Do::CorrectTender { sequence, tender } => self.correct_tender(sequence, tender).await,
             Do::ToggleReturn => choose_next(books, None).await,
             Do::ReturnByFiscalCode { code } => choose_next(books, Some(code)).await,
-            Do::OpenShift { operator, pin, float } => open_shift(books, devices, licensing, operator, pin, float).await,
+            Do::OpenShift { operator, pin, float } => {
+                open_shift(books, devices, licensing, &dialogue.answers, operator, pin, float).await
+            }
             Do::MoveCash { kind, amount, reason } => move_cash(books, devices, kind, amount, reason).await,
             Do::ReportX => report_x(books, devices).await,
             Do::Count { counted } => count(books, counted).await,

@@ -39,6 +39,7 @@ pub(crate) struct Answers {
     pub(crate) quantity: Option<Quantity>,
     pub(crate) gift: Option<String>,
     pub(crate) pin: Option<String>,
+    pub(crate) is_clock_accepted: bool,
 }
 
 #[derive(Default)]
@@ -195,6 +196,7 @@ impl Till {
                 return Err(refused(Refusal::TooYoung(name.clone())));
             }
             (Ask::Age { .. }, Answer::OldEnough(true)) => pending.answers.old_enough = Some(true),
+            (Ask::Clock { .. }, Answer::ClockAccepted) => pending.answers.is_clock_accepted = true,
             (Ask::Item { .. }, Answer::Item(code)) => pending.answers.item = Some(code),
             (Ask::Mark { .. }, Answer::Mark(code)) => pending.answers.mark = Some(code),
             (Ask::Price { .. }, Answer::Price(price)) => pending.answers.price = Some(price),

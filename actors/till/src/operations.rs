@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use chrono::NaiveDate;
+use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
 use domain::ids::OperatorNumber;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
@@ -11,17 +11,18 @@ use domain::receipt::{Baseline, Sign};
 use domain::refusal::Refusal;
 use domain::rights::{Asked, Right};
 use domain::shift::Shift;
-use link::requests::{AskAbove, BUSINESS_DAY, PROGRAM, is_ahead};
+use link::requests::{AskAbove, BUSINESS_DAY, PROGRAM, STORE_TIME, is_ahead};
 use messages::v1::document::{AuditKind, CashKind, CashMoved, Document, ShiftClosed, ShiftOpened, ShiftTotals};
 use messages::v1::requests::{AskBusinessDay, BusinessDay};
 use messages::v1::settings::CashRules;
-use messages::v1::till::{Counted, Printout, TillError, TillReply};
+use messages::v1::till::{Ask, Counted, Printout, TillError, TillReply};
 
 use crate::above::ask;
-use crate::books::{Books, refused};
+use crate::books::{Books, refused, to_the_minute};
 use crate::counter::fiscal;
 use crate::counter::{Devices, device_says};
 use crate::desk::{Begun, Operation, Record, SignedOn};
+use crate::dialogue::Answers;
 use crate::licence::Licensing;
 use crate::receipt_text::{DrawerCount, ShiftReport};
 use crate::store::Changes;
@@ -29,11 +30,14 @@ use crate::{records, wire};
 
 /// How long to wait for each answer from the store when opening a shift.
 const DAY_DEADLINE: Duration = Duration::from_secs(2);
+/// A till whose clock is further from its store's asks before it opens a shift.
+const CLOCKS_DIFFER_MAX: TimeDelta = TimeDelta::minutes(10);
 
 pub(crate) async fn open_shift(
     books: &mut Books,
     devices: &mut Devices,
     licensing: &mut Licensing,
+    answers: &Answers,
     number: OperatorNumber,
     pin: String,
     float: Money,
@@ -59,12 +63,28 @@ pub(crate) async fn open_shift(
         }
         trusted = Changes::of(vec![Record::ClockTrusted { at: books.now() }]);
     }
+    if !answers.is_clock_accepted
+        && let Some(question) = doubt_about_clock(books).await
+    {
+        return Err(TillError::Asks(question));
+    }
     Shift::open(1, books.now(), books.now().date_naive(), operator.number.clone(), float).map_err(refused)?;
     let returns_only = !licensing.may_sell(books, &operator).await?;
     books.commit_if_any(trusted).await?;
     close_stray_shift(books, devices, &operator).await?;
     let business_day = business_day(books).await;
     begin(books, devices, Operation::OpenShift { operator, float, business_day, returns_only }).await
+}
+
+/// The store's clock decides. Without an answer from the store, the till's own last entry does.
+async fn doubt_about_clock(books: &Books) -> Option<Ask> {
+    let at_store: Option<DateTime<FixedOffset>> = ask(books.above.as_ref(), STORE_TIME, &(), DAY_DEADLINE).await;
+    let now = books.now();
+    let other = match at_store {
+        Some(at_store) => Some(at_store.with_timezone(now.offset())).filter(|it| (*it - now).abs() > CLOCKS_DIFFER_MAX),
+        None => books.entry_ahead_of_clock(),
+    };
+    Some(Ask::Clock { till: to_the_minute(now), other: to_the_minute(other?), is_set_back: at_store.is_none() })
 }
 
 /// A till that is newer than its store would send what the store cannot read. If the store does not answer, the check

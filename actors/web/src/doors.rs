@@ -3,6 +3,8 @@
 //! A session is a random token in a cookie that scripts cannot read and other sites cannot send; the node keeps its
 //! SHA-256 (WB-2), so a session can be ended from here and cannot be made from a copy of the database.
 
+mod guessing;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,15 +14,16 @@ use actix_web::http::header;
 use futures_util::future::BoxFuture;
 use rand::RngExt as _;
 use runtime::clock::Clock;
+use runtime::concerns::Concerns;
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
+use self::guessing::{Attempt, GuessGuard};
 use crate::channel::Channel;
-use crate::password;
+use crate::password::{self, HashingTurn};
 use crate::refusal::Refusal;
 use crate::rights::{Right, Role, Scopes, Stores};
 use crate::texts::Language;
-use crate::throttle::Throttle;
 
 /// A working day and a little more.
 const SESSION_LASTS: Duration = Duration::from_secs(12 * 3600);
@@ -39,12 +42,22 @@ pub struct Visitor {
     pub language: Language,
     /// At a store: the account is the head office's, and is changed only there.
     pub is_from_office: bool,
+    /// The page on which they must do something before any other opens.
+    pub must_visit: Option<&'static str>,
 }
 
 impl Visitor {
     /// With all the rights of the role, in English.
     pub fn new(name: String, role: Role, stores: Stores) -> Visitor {
-        Visitor { name, role, stores, scopes: Scopes::default(), language: Language::En, is_from_office: false }
+        Visitor {
+            name,
+            role,
+            stores,
+            scopes: Scopes::default(),
+            language: Language::En,
+            is_from_office: false,
+            must_visit: None,
+        }
     }
 
     /// Whatever their role, a visitor who is bound to stores has at most a store administrator's rights: the other
@@ -126,14 +139,49 @@ pub struct Doors {
     tokens: Arc<[ApiToken]>,
     cookie: &'static str,
     https: bool,
-    throttle: Arc<Throttle>,
+    guesses: Arc<GuessGuard>,
 }
 
 impl Doors {
     /// `cookie` differs by kind of node, so that two nodes on one host keep separate sessions. With `https`
     /// the browser sends it over TLS only.
     pub fn new(people: impl People, tokens: Vec<ApiToken>, cookie: &'static str, https: bool) -> Doors {
-        Doors { people: Arc::new(people), tokens: tokens.into(), cookie, https, throttle: Arc::default() }
+        Doors {
+            people: Arc::new(people),
+            tokens: tokens.into(),
+            cookie,
+            https,
+            guesses: Arc::new(GuessGuard::new(Concerns::default())),
+        }
+    }
+
+    /// Tells the node when somebody seems to be guessing passwords.
+    #[must_use]
+    pub fn reporting_to(self, concerns: &Concerns) -> Doors {
+        Doors { guesses: Arc::new(GuessGuard::new(concerns.clone())), ..self }
+    }
+
+    async fn identify(&self, attempt: &Arc<Attempt>, password: &str, code: &str) -> Result<Person, Refusal> {
+        let namesakes = self.people.find(&attempt.name).await.map_err(Refusal::failed)?;
+        let turn = HashingTurn::wait().await?;
+        self.guesses.begin(attempt)?;
+        let given = password.to_owned();
+        let guesses = self.guesses.clone();
+        let counted = attempt.clone();
+        // A right password is forgiven within the turn, before the next attempt is counted.
+        let check = move || with_password(namesakes, &given).inspect(|_| guesses.password_was_right(&counted));
+        let Some(person) = turn.run(check).await? else {
+            tracing::warn!(name = %attempt.name, from = %attempt.address, "wrong name or password");
+            return Err(Refusal::wrong_password());
+        };
+        if !code.is_empty() {
+            self.guesses.begin_code(attempt)?;
+        }
+        if !self.people.passes_second_factor(&person.name, code).await.map_err(Refusal::failed)? {
+            tracing::warn!(name = %attempt.name, from = %attempt.address, "wrong code of a second factor");
+            return Err(Refusal::wrong_code());
+        }
+        Ok(person)
     }
 
     /// The cookie of a new session, if name, password and the code of a second factor are right.
@@ -142,38 +190,20 @@ impl Doors {
         request: &HttpRequest,
         [name, password, code]: [&str; 3],
     ) -> Result<Cookie<'static>, Refusal> {
-        let from = request.peer_addr().map(|address| address.ip().to_string()).unwrap_or_default();
-        let name: String = name.trim().chars().take(NAME_CHARS_MAX).collect();
-        let keys = [format!("{name}@{from}"), format!("@{from}")];
-        if let Some(wait) = keys.iter().map(|key| self.throttle.wait(key)).max().filter(|wait| !wait.is_zero()) {
-            return Err(Refusal::too_many_tries(wait.as_secs() + 1));
-        }
-        let namesakes = self.people.find(&name).await.map_err(Refusal::failed)?;
-        let given = password.to_owned();
-        let person = tokio::task::spawn_blocking(move || with_password(namesakes, &given));
-        let Ok(Some(person)) = person.await else {
-            keys.iter().for_each(|key| self.throttle.wrong(key));
-            tracing::warn!(name = %name, from = %from, "wrong name or password");
-            return Err(Refusal::wrong_password());
-        };
-        // With the password, one could guess codes from many addresses, so these tries count by name.
-        let of_name = format!("code {name}");
-        let wait = self.throttle.wait(&of_name);
-        if !wait.is_zero() {
-            return Err(Refusal::too_many_tries(wait.as_secs() + 1));
-        }
-        if !self.people.passes_second_factor(&person.name, code).await.map_err(Refusal::failed)? {
-            self.throttle.wrong(&of_name);
-            tracing::warn!(name = %name, from = %from, "wrong code of a second factor");
-            return Err(Refusal::wrong_code());
-        }
-        keys.iter().chain([&of_name]).for_each(|key| self.throttle.right(key));
+        let name = name.trim().chars().take(NAME_CHARS_MAX).collect();
+        let attempt = Arc::new(Attempt { name, address: crate::client::address(request) });
+        let person = self.identify(&attempt, password, code).await.inspect_err(|refusal| {
+            if refusal.status().is_client_error() {
+                self.guesses.failed(&attempt);
+            }
+        })?;
+        self.guesses.succeeded(&attempt);
         let token = random_token();
         let now_ms = Clock::system().now_ms();
         let lasts_ms = i64::try_from(SESSION_LASTS.as_millis()).unwrap_or(0);
         let opened = self.people.open_session(hash_of(&token), person.name.clone(), now_ms, now_ms + lasts_ms);
         opened.await.map_err(Refusal::failed)?;
-        tracing::info!(name = %person.name, from = %from, "signed in");
+        tracing::info!(name = %attempt.name, from = %attempt.address, "signed in");
         Ok(self.cookie_of(request, token, false))
     }
 

@@ -57,6 +57,7 @@ pub(crate) async fn needs<Body: MessageBody>(
             request.extensions_mut().insert(visitor);
             Ok(next.call(request).await?.map_into_left_body())
         }
+        Err(refusal) if refusal.status().is_server_error() => Ok(turned_away(request, refusal)),
         Err(refusal) => Ok(match own_first_page(request.request()).await {
             Some(page) => request.into_response(seen_at(page)).map_into_right_body(),
             None => turned_away(request, refusal),
@@ -66,8 +67,11 @@ pub(crate) async fn needs<Body: MessageBody>(
 
 /// A waiter, an usher or a user with few rights may not see the first page.
 async fn own_first_page(request: &HttpRequest) -> Option<&'static str> {
-    let site = request.app_data::<web::Data<Site>>().filter(|_| request.path() == "/")?;
     let visitor = request.app_data::<web::Data<Doors>>()?.visitor(request).await.ok()??;
+    if visitor.must_visit.is_some() && !request.path().starts_with(crate::refusal::API) {
+        return visitor.must_visit;
+    }
+    let site = request.app_data::<web::Data<Site>>().filter(|_| request.path() == "/")?;
     site.menu(&visitor)
         .first()
         .map(|(page, _)| *page)

@@ -16,8 +16,10 @@
 
 pub mod address;
 pub mod assets;
+pub mod body;
 pub mod channel;
 pub mod charts;
+pub mod client;
 pub mod console;
 pub mod doors;
 pub mod forms;

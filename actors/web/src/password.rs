@@ -1,9 +1,14 @@
 //! Passwords: Argon2id in PHC form. Slow on purpose, so it runs beside the server's threads, not on them.
 
+use std::time::Duration;
+
 use argon2::Argon2;
 use argon2::password_hash::phc::PasswordHash;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 use rand::RngExt as _;
+use tokio::sync::{Semaphore, SemaphorePermit};
+
+use crate::refusal::Refusal;
 
 /// Shorter passwords are easy to guess.
 pub const PASSWORD_CHARS_MIN: usize = 10;
@@ -12,6 +17,9 @@ pub const PASSWORD_CHARS_MAX: usize = 200;
 /// Without characters that look alike.
 const ALPHABET: &[u8] = b"abcdefghjkmnpqrstuvwxyz23456789";
 const RANDOM_CHARS: usize = 16;
+/// It is below the free tries of the throttle, so that right passwords which are sent together all pass.
+const HASHES_AT_ONCE: usize = 2;
+const TURN_WITHIN: Duration = Duration::from_secs(20);
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PasswordError {
@@ -19,6 +27,28 @@ pub enum PasswordError {
     Length,
     #[error("the password could not be hashed: {0}")]
     Hash(String),
+}
+
+/// Leave to compute hashes. Each takes 19 MB, so a process gives only a few turns at a time.
+pub struct HashingTurn(SemaphorePermit<'static>);
+
+impl HashingTurn {
+    /// Refuses if no turn comes within 20 seconds.
+    pub async fn wait() -> Result<HashingTurn, Refusal> {
+        static TURNS: Semaphore = Semaphore::const_new(HASHES_AT_ONCE);
+        let permit = tokio::time::timeout(TURN_WITHIN, TURNS.acquire()).await.ok().and_then(Result::ok);
+        permit.map(HashingTurn).ok_or_else(|| Refusal::too_many_tries(TURN_WITHIN.as_secs()))
+    }
+
+    /// The turn lasts until `work` has ended, even if the visitor has gone.
+    pub async fn run<T: Send + 'static>(self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Refusal> {
+        let done = tokio::task::spawn_blocking(move || {
+            let done = work();
+            drop(self.0);
+            done
+        });
+        done.await.map_err(Refusal::failed)
+    }
 }
 
 pub fn hash(password: &str) -> Result<String, PasswordError> {

@@ -47,6 +47,7 @@ pub struct Refusal {
 /// Paths with this prefix are answered in JSON.
 pub(crate) const API: &str = "/api/";
 const WRONG_CODE: &str = "refusal-wrong-code";
+const DISK_FULL: &str = "refusal-disk-full";
 
 impl Refusal {
     fn new(status: StatusCode, code: &'static str, text: impl Into<String>) -> Refusal {
@@ -125,6 +126,10 @@ impl Refusal {
     /// An internal error. The cause is logged, not shown to the visitor.
     pub fn failed(cause: impl fmt::Display) -> Refusal {
         tracing::error!(cause = %cause, "request failed");
+        // SQLite, PostgreSQL and the system each have their own type of error, and their texts are all that gets here.
+        if ["disk is full", "No space left on device"].iter().any(|sign| cause.to_string().contains(sign)) {
+            return Refusal { key: Some(DISK_FULL), ..Refusal::busy(Words::of_kit(Language::En).say(DISK_FULL)) };
+        }
         Refusal::of_kit(StatusCode::INTERNAL_SERVER_ERROR, "OS-1201", Vec::new())
     }
 

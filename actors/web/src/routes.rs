@@ -1,12 +1,17 @@
 //! The routes of a node, each with the right it needs, and readable refusals of malformed requests.
 
 use std::fmt::Display;
+use std::sync::Arc;
 
+use actix_web::body::BoxBody;
+use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::guard::fn_guard;
-use actix_web::middleware::from_fn;
-use actix_web::{Error, HttpRequest, Route, web};
+use actix_web::middleware::{Next, from_fn};
+use actix_web::{Error, HttpMessage, HttpRequest, Route, web};
 use domain::ids::StoreId;
 
+use crate::doors::Visitor;
+use crate::forms::Filled;
 use crate::refusal::Refusal;
 use crate::rights::{Right, Stores};
 use crate::{assets, guard};
@@ -18,6 +23,7 @@ pub struct Guarded {
     pub right: Option<Right>,
     pub is_for_stores: bool,
     pub(crate) origin: Option<StoreOrigin>,
+    pub(crate) observer: Option<Observer>,
     route: Route,
 }
 
@@ -57,7 +63,7 @@ impl Reach {
 
 impl Guarded {
     fn new(method: &'static str, path: &'static str, right: Option<Right>, route: Route) -> Guarded {
-        Guarded { method, path, right, is_for_stores: false, origin: None, route }
+        Guarded { method, path, right, is_for_stores: false, origin: None, observer: None, route }
     }
 
     /// Open the route to visitors who are bound to stores. Its handler must keep to `Visitor::stores` (WB-5).
@@ -67,7 +73,11 @@ impl Guarded {
     }
 
     fn add_to(self, config: &mut web::ServiceConfig) {
-        let Guarded { method, path, right, is_for_stores, origin, route } = self;
+        let Guarded { method, path, right, is_for_stores, origin, observer, route } = self;
+        let route = match observer {
+            Some(observer) => route.wrap(from_fn(move |request, next| observe(observer.clone(), request, next))),
+            None => route,
+        };
         let reach = Reach::of(is_for_stores, origin.as_ref());
         let route = match right {
             Some(right) => route.wrap(from_fn(move |request, next| guard::needs(right, reach.clone(), request, next))),
@@ -77,11 +87,32 @@ impl Guarded {
             // A store's open routes must not get the head office's far larger limits.
             Some(StoreOrigin { limits, .. }) => {
                 let resource = web::resource(path).guard(fn_guard(move |request| request.head().method == method));
-                config.service(resource.app_data(limits.for_json()).app_data(limits.for_forms()).route(route))
+                config.service(resource.app_data(limits).route(route))
             }
             None => config.route(path, route),
         };
     }
+}
+
+/// A request that has changed something.
+pub struct Accepted {
+    /// It is empty if nobody has signed in.
+    pub who: String,
+    pub path: String,
+    /// The first fields, if it was a form.
+    pub form: Filled,
+}
+
+pub type Observer = Arc<dyn Fn(Accepted) + Send + Sync>;
+
+async fn observe(observer: Observer, request: ServiceRequest, next: Next<BoxBody>) -> Result<ServiceResponse, Error> {
+    let answer = next.call(request).await?;
+    if answer.status().is_success() || answer.status().is_redirection() {
+        let request = answer.request();
+        let who = request.extensions().get::<Visitor>().map(|visitor| visitor.name.clone()).unwrap_or_default();
+        observer(Accepted { who, path: request.path().to_owned(), form: crate::body::first_fields(request) });
+    }
+    Ok(answer)
 }
 
 type Handled = fn(Route) -> Route;
@@ -110,15 +141,9 @@ pub struct Limits {
 }
 
 impl Limits {
-    fn for_json(self) -> web::JsonConfig {
-        web::JsonConfig::default()
-            .limit(self.json_bytes_max)
-            .content_type_required(false)
-            .error_handler(unusable("body"))
-    }
-
-    fn for_forms(self) -> web::FormConfig {
-        web::FormConfig::default().limit(self.form_bytes_max).error_handler(unusable("form"))
+    /// A server without pages takes only the sign-in form of its operations.
+    pub(crate) fn of(request: &HttpRequest) -> Limits {
+        request.app_data().copied().unwrap_or(Limits { json_bytes_max: 16 * 1024, form_bytes_max: 16 * 1024 })
     }
 }
 
@@ -138,9 +163,8 @@ fn unusable<E: Display>(part: &'static str) -> impl Fn(E, &HttpRequest) -> Error
 /// Serve these routes and the static assets. Anything else is a 404.
 pub fn configure(config: &mut web::ServiceConfig, routes: Vec<Guarded>, limits: Limits) {
     config
-        .app_data(limits.for_json())
+        .app_data(limits)
         .app_data(web::QueryConfig::default().error_handler(unusable("address")))
-        .app_data(limits.for_forms())
         .app_data(web::PathConfig::default().error_handler(unusable("address")))
         .configure(assets::configure);
     for guarded in routes {

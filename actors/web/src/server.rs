@@ -26,6 +26,8 @@ use serde::Serialize;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
+use crate::client::TrustedProxies;
+
 /// Grace period for requests in flight at shutdown.
 const STOPS_WITHIN_S: u64 = 5;
 /// Longer than that, so that the server itself ends what is left.
@@ -46,6 +48,7 @@ pub struct Serve {
     pub plain_on_loopback: bool,
     /// People come over TLS even if this server has none, because a proxy ends it.
     pub https: bool,
+    pub proxies: TrustedProxies,
     /// Threads that answer: they wait more than they work.
     pub threads: usize,
     pub routes: Routes,
@@ -54,7 +57,15 @@ pub struct Serve {
 impl Serve {
     /// Without TLS, on one thread.
     pub fn plain(address: &str, routes: Routes) -> Serve {
-        Serve { address: address.to_owned(), tls: None, plain_on_loopback: false, https: false, threads: 1, routes }
+        Serve {
+            address: address.to_owned(),
+            tls: None,
+            plain_on_loopback: false,
+            https: false,
+            proxies: TrustedProxies::default(),
+            threads: 1,
+            routes,
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use serde::Deserialize;
 
+use crate::body::{self, Format};
 use crate::doors::Doors;
 use crate::layout::{next_address, previous_address, sign_in as draw};
 use crate::refusal::Refusal;
@@ -15,6 +16,8 @@ use crate::texts::{self, Language, Words};
 
 /// A choice of language is kept for a year.
 const CHOICE_LASTS: Duration = Duration::days(365);
+/// Anybody may send the form, and it is held while it waits for its turn.
+const FORM_BYTES_MAX: usize = 32 * 1024;
 
 #[derive(Debug, Deserialize)]
 pub struct Next {
@@ -40,8 +43,11 @@ async fn sign_in(
     request: HttpRequest,
     site: web::Data<Site>,
     doors: web::Data<Doors>,
-    form: web::Form<Form>,
+    payload: web::Payload,
 ) -> Result<HttpResponse, Refusal> {
+    let body = body::read(&request, payload.into_inner(), FORM_BYTES_MAX, Format::Form).await;
+    let form: Form = serde_urlencoded::from_bytes(&body.map_err(|error| error.refusal())?)
+        .map_err(|error| Refusal::bad_request(format!("The form cannot be used: {error}.")))?;
     let next = next_address(&form.next);
     match doors.sign_in(&request, [&form.name, &form.password, &form.code]).await {
         Ok(cookie) => Ok(HttpResponse::SeeOther().cookie(cookie).insert_header((header::LOCATION, next)).finish()),
@@ -61,7 +67,7 @@ pub struct Chosen {
 }
 
 /// Stores the visitor's language and redirects back to the page they were on.
-async fn choose_language(request: HttpRequest, form: web::Form<Chosen>) -> Result<HttpResponse, Refusal> {
+async fn choose_language(request: HttpRequest, form: body::Form<Chosen>) -> Result<HttpResponse, Refusal> {
     let language = Language::with_code(&form.language);
     let language = language.ok_or_else(|| Refusal::bad_request("There are no pages in this language."))?;
     let there = previous_address(&request);

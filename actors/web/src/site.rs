@@ -14,7 +14,7 @@ use crate::layout::Frame;
 use crate::live::Viewers;
 use crate::page::Ground;
 use crate::rights::{Right, Stores};
-use crate::routes::{self, Guarded, Limits, Reach, StoreOrigin};
+use crate::routes::{self, Guarded, Limits, Observer, Reach, StoreOrigin};
 use crate::sign_in;
 use crate::texts::{Language, Texts, Words};
 
@@ -123,6 +123,9 @@ pub struct Pages {
     banner: Option<BannerSource>,
     figures: Option<FigureSource>,
     description: Option<&'static str>,
+    observer: Option<Observer>,
+    /// The beginnings of the paths that `observer` does not hear of.
+    unobserved: &'static [&'static str],
     origin: Option<StoreOrigin>,
 }
 
@@ -152,6 +155,8 @@ impl Pages {
             banner: None,
             figures: None,
             description: None,
+            observer: None,
+            unobserved: &[],
             origin: None,
         }
     }
@@ -164,6 +169,12 @@ impl Pages {
     fn is_in_reach(&self, path: &str, stores: &Stores) -> bool {
         let is_for_stores = self.paths.iter().any(|&(known, _, is_for_stores)| is_for_stores && known == path);
         Reach::of(is_for_stores, self.origin.as_ref()).admits(stores)
+    }
+
+    /// Tells `observer` of every accepted request that is not a GET, unless its path begins with one of `unobserved`.
+    #[must_use]
+    pub fn observed(self, observer: Observer, unobserved: &'static [&'static str]) -> Pages {
+        Pages { observer: Some(observer), unobserved, ..self }
     }
 
     /// The operations and schemas of the feature's `/api` routes, as a part of an OpenAPI document.
@@ -339,6 +350,9 @@ impl Site {
         for feature in self.features.iter() {
             for mut route in (feature.routes)().into_iter().filter(|route| self.is_served(feature, route.path)) {
                 route.origin = feature.origin.clone();
+                let is_observed =
+                    route.method != "GET" && !feature.unobserved.iter().any(|it| route.path.starts_with(it));
+                route.observer = feature.observer.clone().filter(|_| is_observed);
                 routes.push(route);
             }
         }

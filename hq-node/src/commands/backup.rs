@@ -3,17 +3,17 @@
 
 use std::path::PathBuf;
 
+use backups::commands::{self, BackupArgs, WholeTill};
+use backups::machine::Machine;
 use clap::Args;
-use migrations::copies;
-use migrations::database::Location;
 use processing::seen::Seen;
 use program::office::{DATABASE_FILE, Office};
 use runtime::claim::Claim;
 
 #[derive(Debug, Args)]
 pub struct Backup {
-    /// A new folder. It will contain keys: protect it like the data itself.
-    pub to: PathBuf,
+    #[command(flatten)]
+    pub backup: BackupArgs,
     #[command(flatten)]
     pub at: Office,
 }
@@ -26,22 +26,18 @@ pub struct Restore {
     pub at: Office,
 }
 
-pub(super) async fn back_up(Backup { to, at }: Backup) -> anyhow::Result<()> {
-    print!("{}", copies::make(&at.folder()?, &at.location()?, &to).await?);
+pub(super) async fn back_up(Backup { backup, at }: Backup) -> anyhow::Result<()> {
+    print!("{}", backup.run(|| Ok(Machine::head_office(at.folder()?, at.location()?))).await?);
     Ok(())
 }
 
 pub(super) async fn restore(Restore { from, at }: Restore) -> anyhow::Result<()> {
     let data = at.folder()?;
     let _claim = Claim::take(&data.join(DATABASE_FILE))?;
-    // The backup of a whole shop has the head office's folder inside it.
-    let mut tails = data.ancestors().filter_map(|outer| data.strip_prefix(outer).ok());
-    let part = tails.find(|tail| from.join(tail).join(DATABASE_FILE).is_file());
-    print!("{}", copies::restore(&from, part, &data)?);
+    let machine = Machine::head_office(data.clone(), at.location()?);
+    let report = commands::restore(&machine, &from, WholeTill::Spared).await?;
     // Stores report what it has given since the backup.
     Seen::beside(&data.join(processing::FILE)).declare_restored()?;
-    if let Location::Postgres(_) = at.location()? {
-        println!("after restoring its database {} as well, run `hq-node accounts restored`", at.location()?);
-    }
+    print!("{report}");
     Ok(())
 }

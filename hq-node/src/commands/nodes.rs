@@ -50,6 +50,10 @@ pub(super) async fn run(Node { what, at }: Node) -> anyhow::Result<()> {
             eprint!("{how}");
         }
         What::List => print!("{}", below::list(&database).await?),
+        What::Revoke { name } if name.contains('/') => anyhow::bail!(
+            "nothing was revoked: a till links to its store. Revoke {name} on its page under \"Stores and tills\", or at \
+             its store with `store-node node revoke {name}`"
+        ),
         What::Revoke { name } => print!("{}", below::revoke(&database, &name).await?),
         What::Trust { name } => print!("{}", below::trust(&database, &name).await?),
         What::Refused => print!("{}", below::refused(&database).await?),

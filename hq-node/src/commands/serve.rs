@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use access::sign_in::FIRST_NAME;
 use anyhow::Context;
+use backups::machine::Machine;
 use clap::Args;
 use program::office::DATABASE_FILE;
 use runtime::claim::Claim;
@@ -24,7 +25,10 @@ pub struct Serve {
 }
 
 pub(super) async fn run(command: Serve) -> anyhow::Result<()> {
-    let settings = Settings::read(&command.config, &crate::features::all())?;
+    let mut settings = Settings::read(&command.config, &crate::features::all())?;
+    let mut machine = Machine::head_office(settings.data.clone(), settings.location()?);
+    machine.schedule = settings.sections.get().cloned();
+    settings.sections = settings.sections.with(machine);
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
     runtime::files::allow_all();
     // Needed even if the database is elsewhere: imports are kept in the folder.

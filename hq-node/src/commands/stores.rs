@@ -41,7 +41,7 @@ pub(super) async fn run(Store { what }: Store) -> anyhow::Result<()> {
         }
         What::Revoke { store, at } => {
             let database = at.open().await?;
-            TokenTable::new(database.clone()).revoke(store.as_str()).await?;
+            link::below::revoke(&database, store.as_str()).await?;
             println!("{store} will be refused when it next connects");
             Ok(database.close().await?)
         }

@@ -442,6 +442,12 @@ notes-left-out = { $name } is left out: scan it again
 
 ## Questions of the till
 asks-age-title = Age { $years }+
+asks-clock-title = Check the clock
+asks-clock-till = This till: { $time }
+asks-clock-store = The store: { $time }
+asks-clock-last = Last entry: { $time }
+asks-clock-harm = Receipts will carry this till's time.
+asks-clock = Open the shift all the same?
 asks-age = Is the buyer { $years } or older? Check their ID.
 foot-age = + or Y = yes, Esc = no
 asks-mark-title = Marked goods

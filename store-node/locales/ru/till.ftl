@@ -452,6 +452,12 @@ notes-left-out = { $name }: нет в чеке, отсканируйте зан�
 
 ## Вопросы кассы
 asks-age-title = Возраст { $years }+
+asks-clock-title = Проверьте часы
+asks-clock-till = Эта касса: { $time }
+asks-clock-store = Магазин:   { $time }
+asks-clock-last = Последняя запись: { $time }
+asks-clock-harm = На чеках будет время этой кассы.
+asks-clock = Всё равно открыть смену?
 asks-age = Покупателю есть { $years } лет? Проверьте документ.
 foot-age = + или Д — да, Esc — нет
 asks-mark-title = Маркированный товар

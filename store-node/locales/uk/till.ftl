@@ -454,6 +454,12 @@ notes-left-out = { $name }: немає в чеку, відскануйте зн�
 
 ## Запитання каси
 asks-age-title = Вік { $years }+
+asks-clock-title = Перевірте годинник
+asks-clock-till = Ця каса: { $time }
+asks-clock-store = Магазин: { $time }
+asks-clock-last = Останній запис: { $time }
+asks-clock-harm = На чеках буде час цієї каси.
+asks-clock = Усе одно відкрити зміну?
 asks-age = Покупцеві є { $years } років? Перевірте документ.
 foot-age = + — так, Esc — ні
 asks-mark-title = Маркований товар

@@ -5,21 +5,18 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use backups::commands::{self, BackupArgs, WholeTill};
+use backups::machine::SETTINGS_FOLDER;
 use clap::Args;
-use migrations::copies;
-use migrations::database::Location;
 use processing::seen::Seen;
 
-use crate::settings::{FILE_IN_FOLDER, HEAD_OFFICE_FILE, Settings};
+use crate::settings::{FILE_IN_FOLDER, HEAD_OFFICE_FILE};
 use crate::{nodes, run, settings};
-
-/// The folder of a backup that has the settings files.
-const SETTINGS_FOLDER: &str = "SETTINGS";
 
 #[derive(Debug, Args)]
 pub struct Backup {
-    /// A new folder. It will contain keys: protect it like the data itself.
-    pub to: PathBuf,
+    #[command(flatten)]
+    pub backup: BackupArgs,
     #[arg(long, default_value_os_t = settings::default_file())]
     pub config: PathBuf,
 }
@@ -28,38 +25,21 @@ pub struct Backup {
 pub struct Restore {
     /// A folder that `backup` has written.
     pub from: PathBuf,
+    /// Replace the till's data even if it is whole. Receipts that only the till has are then lost.
+    #[arg(long)]
+    pub replace_till: bool,
     #[arg(long, default_value_os_t = settings::default_file())]
     pub config: PathBuf,
 }
 
-pub(super) async fn back_up(Backup { to, config }: Backup) -> anyhow::Result<()> {
-    let settings = settings::read(&config)?;
-    print!("{}", copies::make(&settings.data, &settings.server_location()?, &to).await?);
-    copy_settings(&settings, &to.join(SETTINGS_FOLDER)).context("the settings were not copied")?;
-    if let Some(hq) = &settings.head_office
-        && let at @ Location::Postgres(_) = hq.location()?
-    {
-        println!("the head office's database {at} is not included: copy it with pg_dump --format=custom");
-    }
-    Ok(())
-}
-
-/// The first run and `join` write the settings of their folder, so nobody could write them again after a loss.
-fn copy_settings(settings: &Settings, to: &Path) -> std::io::Result<()> {
-    if !settings.is_self_contained() {
-        return Ok(());
-    }
-    fs::create_dir(to)?;
-    fs::copy(&settings.file, to.join(FILE_IN_FOLDER))?;
-    if settings.head_office.is_some() {
-        fs::copy(settings.file.with_file_name(HEAD_OFFICE_FILE), to.join(HEAD_OFFICE_FILE))?;
-    }
+pub(super) async fn back_up(Backup { backup, config }: Backup) -> anyhow::Result<()> {
+    print!("{}", backup.run(|| settings::read(&config)?.machine()).await?);
     Ok(())
 }
 
 /// On a new machine the settings come from the backup too. They are taken away again if the restore fails, because
 /// `run` would begin a new shop with them.
-pub(super) fn restore(Restore { from, config }: Restore) -> anyhow::Result<()> {
+pub(super) async fn restore(Restore { from, replace_till, config }: Restore) -> anyhow::Result<()> {
     let mut brought_back = Vec::new();
     if !config.exists() {
         for (name, file) in
@@ -72,17 +52,18 @@ pub(super) fn restore(Restore { from, config }: Restore) -> anyhow::Result<()> {
             }
         }
     }
-    restore_data(&from, &config).inspect_err(|_| {
+    let whole_till = if replace_till { WholeTill::Replaced } else { WholeTill::Spared };
+    restore_data(&from, &config, whole_till).await.inspect_err(|_| {
         for file in brought_back {
             fs::remove_file(file).ok();
         }
     })
 }
 
-fn restore_data(from: &Path, config: &Path) -> anyhow::Result<()> {
+async fn restore_data(from: &Path, config: &Path, whole_till: WholeTill) -> anyhow::Result<()> {
     let settings = settings::read(config)?;
     let claims = run::claims(&settings)?;
-    print!("{}", copies::restore(from, None, &settings.data)?);
+    let report = commands::restore(&settings.machine()?, from, whole_till).await?;
     // The claims are lock files next to the databases, and have moved with their folders.
     drop(claims);
     let accounts = nodes::store_folder(&settings.data, &settings.store).join(processing::FILE);
@@ -91,9 +72,7 @@ fn restore_data(from: &Path, config: &Path) -> anyhow::Result<()> {
     }
     if let Some(hq) = settings.head_office.filter(|hq| hq.data.is_dir()) {
         Seen::beside(&hq.data.join(processing::FILE)).declare_restored()?;
-        if let at @ Location::Postgres(_) = hq.location()? {
-            println!("after restoring the head office's database {at} as well, run `hq-node accounts restored`");
-        }
     }
+    print!("{report}");
     Ok(())
 }

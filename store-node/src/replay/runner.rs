@@ -199,6 +199,10 @@ impl Runner {
                 };
                 let identifies = matches!(command, TillCommand::Customer { .. });
                 let reply = match self.ask(&store, till, command).await {
+                    // A script states its times itself.
+                    Err(Failure::Refused { code, .. }) if code == "asks_clock" => {
+                        self.ask(&store, till, TillCommand::Answer(messages::v1::till::Answer::ClockAccepted)).await?
+                    }
                     Err(Failure::Refused { code, .. }) if code == ASKS_APPROVAL && operation.approver.is_some() => {
                         self.approve(&store, till, operation).await?
                     }

@@ -339,6 +339,7 @@ impl BoxOffice {
                 let Page::Hall(hall) = &self.page else { return None };
                 let (id, name) = (uuid::Uuid::from_u128(rand::random()), self.entry.take().trim().to_owned());
                 Some(Effect::Run(Job::Book(Wish {
+                    visitor: None,
                     id,
                     session: hall.session,
                     seats: hall.chosen.clone(),

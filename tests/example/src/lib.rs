@@ -14,6 +14,7 @@ use migrations::entity::receipt::{Column, Entity};
 use program::commands::Run;
 use program::feature::{Feature, Grown, Host};
 use program::office::Office;
+use program::recovery::Recovery;
 use runtime::chore::Chore;
 use runtime::spec::Strategy;
 use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
@@ -35,7 +36,9 @@ const CHECK_EVERY: Duration = Duration::from_secs(3_600);
 static TEXTS: LazyLock<Texts> = web::locales!("example.ftl");
 
 pub fn feature<N>() -> Feature<N> {
-    Feature::new(|host, _| grow(host)).section::<Settings>("large_receipts").commands::<Command>()
+    Feature::new(Recovery::stateless("large_receipts"), |host, _| grow(host))
+        .section::<Settings>("large_receipts")
+        .commands::<Command>()
 }
 
 /// Without this section the feature is off.

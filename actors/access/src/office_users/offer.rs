@@ -12,7 +12,7 @@ use messages::codec::{from_body, to_body};
 use migrations::database::Database;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
-use web::rights::Role;
+use web::rights::{Right, Role};
 
 use super::{AskUsers, OfficeUser, Records, StoreUsers, UsersAtStores, digest_of};
 use crate::{people, sign_in};
@@ -94,10 +94,14 @@ impl UserOffers {
         let accounts = people::all(&self.database.reader).await?;
         let keys = migrations::rows(&self.database.reader, "SELECT name, secret FROM second_factor", []).await?;
         let keys: BTreeMap<String, Vec<u8>> = keys.into_iter().collect();
+        let needs_key = crate::second_factor::is_required(&self.database.reader).await?;
         for account in accounts.into_iter().filter(|account| account.enabled) {
             let (Ok(role), Ok(stores)) = (account.role.parse::<Role>(), sign_in::stores_of(&account)) else { continue };
             // A web shop has nothing to do on a store's pages.
             if role == Role::Shop || (stores.is_all() && self.policy == UsersAtStores::Bound) {
+                continue;
+            }
+            if needs_key && role.may(Right::KeepOwnAccount) && !keys.contains_key(&account.name) {
                 continue;
             }
             let user = OfficeUser {

@@ -30,7 +30,7 @@ const LISTED_CHARS_MAX: usize = 60;
 
 /// Each area with the right to read it, whether users who are bound to stores see its entries of the whole chain, and
 /// the route that undoes a change.
-const AREAS: [(&str, Right, bool, &str); 12] = [
+const AREAS: [(&str, Right, bool, &str); 13] = [
     ("business", Right::ViewStores, true, ""),
     ("items", Right::ViewCatalogue, true, "/catalogue/undo"),
     ("prices", Right::ViewCatalogue, false, ""),
@@ -43,6 +43,7 @@ const AREAS: [(&str, Right, bool, &str); 12] = [
     ("accounts", Right::ViewAccounts, false, ""),
     ("alarms", Right::ViewStores, true, ""),
     ("saved_reports", Right::ManageUsers, false, ""),
+    ("backups", Right::ManageUsers, false, ""),
 ];
 
 #[derive(Serialize)]
@@ -85,7 +86,7 @@ async fn search(page: &Reader, query: &Filled) -> Result<(Vec<Entry>, Option<Str
         searched_to =
             migrations::rows::<String>(reader, &last, filter.values.clone()).await.map_err(Refusal::failed)?.pop();
         filter.and("id >= ?", searched_to.clone().unwrap_or_default());
-        filter.contains(&["subject", "name", "who"], wanted);
+        filter.contains(reader, &["subject", "name", "who"], wanted);
     }
     let select = format!(
         "SELECT id, at_ms, who, area, subject, name, action, fields FROM change_log WHERE {} ORDER BY id DESC LIMIT {ENTRIES_SHOWN}",
@@ -242,7 +243,10 @@ pub(super) async fn entry(page: Reader, query: Query<Filled>) -> Answer {
         with_query(CHANGES, [("area", entry.area.as_str()), ("subject", &entry.subject)]),
     ));
     section.links.extend(entry.record(&page).map(|address| (words.say("open-record"), address)));
-    let is_hidden = entry.fields.iter().any(|(name, values)| values[0] == HIDDEN || name == "second_factor");
+    let is_hidden = entry
+        .fields
+        .iter()
+        .any(|(name, values)| values[0] == HIDDEN || name.starts_with("second_factor") || name == "recovery_codes");
     let is_possible = !is_hidden && entry.action != "imported" && (entry.area != "users" || entry.action == "changed");
     let route = AREAS
         .into_iter()

@@ -1,9 +1,9 @@
 //! Tokens of machines: issued with a role, stores, scopes and an expiry, shown once, and revoked.
 
-use actix_web::web::Form as Sent;
 use migrations::{rows, run};
 use runtime::clock::Clock;
 use serde_json::{Value, json};
+use web::body::Form as Sent;
 use web::doors::{hash_of, random_token};
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::refusal::Refusal;
@@ -103,8 +103,9 @@ async fn changed(page: &Admin, sent: &Filled) -> Result<String, Refusal> {
     };
     let stored = async {
         let transaction = page.database.begin().await?;
+        let redo = crate::recovery::of_token(&transaction, name).await?;
         run(&transaction, statement, values).await?;
-        log(&transaction, who, "tokens", name, records).await?;
+        log(&transaction, who, "tokens", name, records, redo).await?;
         transaction.commit().await
     };
     stored.await.map(|()| done).map_err(Refusal::failed)

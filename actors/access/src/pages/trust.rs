@@ -9,6 +9,7 @@ use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use link::addresses::HostName;
 use link::trust::browsers::{BrowserCertificate, PublicAuthority};
+use runtime::concerns::{Concern, Concerns};
 use web::channel::{TRUST_PAGE, asked_host, is_loopback};
 use web::console::{self, icon};
 use web::doors::Doors;
@@ -41,7 +42,10 @@ impl Ground for Trust {
 }
 
 /// The pages of a server that shows `certificate` to browsers.
-pub fn trust_pages(certificate: Arc<BrowserCertificate>) -> Pages {
+/// It also has the node watch when the certificate expires.
+pub fn trust_pages(certificate: Arc<BrowserCertificate>, concerns: &Concerns) -> Pages {
+    let watched = certificate.clone();
+    concerns.watch(Concern::CertificateExpiring, move || watched.expiry_warning());
     Pages::new(&MENU, routes, Trust { certificate: certificate.clone() }).banner(move |words, visitor| {
         certificate.problem().filter(|_| visitor.may(Right::ViewStores))?;
         Some(Banner { text: words.say("trust-not-renewed"), href: TRUST_PAGE, is_urgent: false })

@@ -1,12 +1,14 @@
 //! Users of the pages: adding them, their rights and stores, new passwords, and undoing a change.
 
-use actix_web::web::{Form as Sent, Query, block};
+use actix_web::web::Query;
 use migrations::changes;
 use serde_json::{Value, json};
 use web::address::with_query;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, text};
 use web::password;
 use web::refusal::Refusal;
+use web::rights::Role;
 use web::sheet::{ROWS_SHOWN, Section, Told, seen_at};
 use web::table::{Cell, TableOf};
 
@@ -37,9 +39,10 @@ fn address(name: &str) -> String {
 /// The password and its hash.
 async fn new_password() -> Result<(String, String), Refusal> {
     let password = password::random();
-    block(|| password::hash(&password).map(|hash| (password, hash)))
-        .await
-        .map_err(Refusal::failed)?
+    password::HashingTurn::wait()
+        .await?
+        .run(|| password::hash(&password).map(|hash| (password, hash)))
+        .await?
         .map_err(Refusal::failed)
 }
 
@@ -78,8 +81,34 @@ async fn listed(page: &Admin, search: &str, told: Told) -> Answer {
     let add = Form::post(words.say("user-add"), USERS, vec![button("add", words.say("user-add"))])
         .note(words.say("user-add-note"));
     list.forms.push(add.fields([vec![name], grants::fields(page, None)].concat()));
-    let sections = [list].into_iter().chain(of_head_office(page).await?).collect();
+    let sections = [list].into_iter().chain(of_head_office(page).await?).chain(requirement(page).await?).collect();
     draw(page, &words.say("menu-users"), USERS, told, sections)
+}
+
+async fn requirement(page: &Admin) -> Result<Option<Section>, Refusal> {
+    let is_required = second_factor::is_required(&page.database.reader).await.map_err(Refusal::failed)?;
+    let field =
+        Field::new("required", page.say("field-second-factor-required"), Kind::Flag).with(is_required.to_string());
+    let mut section = Section::new(page.say("field-second-factor")).note(page.say("factor-required-note"));
+    section
+        .forms
+        .push(Form::post("", super::SECOND_FACTOR, vec![button("require", page.say("save"))]).fields(vec![field]));
+    Ok(may_require(page).then_some(section))
+}
+
+/// The rule binds every user, so nobody with narrowed rights or stores may lift it (AC-1).
+fn may_require(page: &Admin) -> bool {
+    let highest = if page.is_store { Role::StoreAdmin } else { Role::HqAdmin };
+    page.visitor.stores.is_all() && highest.rights().iter().all(|right| page.may(*right))
+}
+
+pub(super) async fn require_second_factor(page: Admin, Sent(sent): Sent<Filled>) -> Answer {
+    if !may_require(&page) {
+        return Err(Refusal::against_rules(page.say("factor-required-by-admin")));
+    }
+    let is_required = text(&sent, "required") == "true";
+    second_factor::set_required(&page.database, &page.visitor.name, is_required).await.map_err(Refusal::failed)?;
+    Ok(seen_at(USERS))
 }
 
 /// At a store: the users of the head office who may sign in here, if there are any.

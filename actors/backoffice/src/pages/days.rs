@@ -1,7 +1,7 @@
 //! Business days: closing one, those that are closed, and what tills that were away have brought to them since.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use askama::Template;
 use chrono::NaiveDate;
 use domain::ids::StoreId;
@@ -11,6 +11,7 @@ use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use serde::Deserialize;
+use web::body::Form;
 use web::page::{Ground, Page};
 use web::refusal::Refusal;
 use web::rights::{CloseDays, Right, ViewStores};

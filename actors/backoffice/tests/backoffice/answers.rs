@@ -165,8 +165,10 @@ async fn a_unit_that_came_back_in_another_store_is_free_where_it_was_sold() {
 #[tokio::test]
 async fn a_shift_that_opens_after_midnight_joins_the_day_of_the_others() {
     let shop = Shop::open().await;
-    let answers = TradeAnswers::new(shop.database.clone(), Clock::system());
     let ask = async |till: &str, when: &str| {
+        let answers = TradeAnswers::new(shop.database.clone(), Clock::by_hand(at(when)));
+        // The till's own clock is a year ahead.
+        let when = &when.replace("2026", "2027");
         let from = Peer { name: till.to_owned(), role: PeerRole::Till };
         let body = to_body(&AskBusinessDay { at: at(when) });
         let day: BusinessDay = from_body(&answers.answer(&from, BUSINESS_DAY, body).await.unwrap()).unwrap();
@@ -186,4 +188,5 @@ async fn a_shift_that_opens_after_midnight_joins_the_day_of_the_others() {
     assert_eq!(ask("S1/2", "2026-11-26T00:30:00+03:00").await, "2026-11-25");
     assert_eq!(ask("S2/2", "2026-11-26T00:30:00+03:00").await, "2026-11-26", "another store");
     assert_eq!(ask("S1/2", "2026-11-26T20:00:00+03:00").await, "2026-11-26", "an old shift is forgotten");
+    assert_eq!(ask("S1/2", "2026-11-24T20:00:00+03:00").await, "2026-11-24", "a shift from the future does not count");
 }

@@ -10,6 +10,8 @@ use link::datasets::{self, read::by_keys};
 use messages::codec::to_body;
 use messages::v1::business::{BUSINESS, Business, StoreRecord};
 use migrations::changes::{self, Change};
+use migrations::trail::Redo;
+use program::recovery::datasets::redo;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::de::IgnoredAny;
 
@@ -49,6 +51,8 @@ impl Records {
         let after = StoreRecord { zone: Some(zone), ..before.clone() };
         let change =
             Change { store: code.to_string(), ..Change::between(BUSINESS, &key, &json(&before), &json(&after)) };
+        // Without a key it does not count as a later change, which would keep the owner's own from being redone.
+        let change = change.redone_by(Redo { key: None, ..redo(BUSINESS, &key, Some(&to_body(&after))) });
         datasets::put(&transaction, BUSINESS, vec![(key, to_body(&after))]).await?;
         changes::write(&transaction, "", self.clock.now_ms(), [change]).await?;
         self.commit_and_tell(transaction).await

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form, Json, Query};
+use actix_web::web::Query;
 use askama::Template;
 use domain::country::{Country, FiscalLaw};
 use domain::validation::Mistake;
@@ -11,6 +11,7 @@ use domain::zone::Zone;
 use domain::{mistake, require};
 use messages::v1::business::{Business, StoreRecord};
 use messages::v1::licence::Product;
+use web::body::{Form, Json};
 use web::doors::Visitor;
 use web::forms::{Choice, Filled, choice};
 use web::page::Page;

@@ -2,11 +2,11 @@
 
 use actix_web::HttpResponse;
 use actix_web::http::header::ContentType;
-use actix_web::web::Form;
 use askama::Template;
 use domain::ids::StoreId;
 use domain::vat::VatRate;
 use messages::v1::business::{Directory, StoreRecord};
+use web::body::Form;
 use web::forms::Filled;
 use web::refusal::Refusal;
 use web::site::Site;

@@ -1,11 +1,12 @@
 //! The page Receipt: the logo, the lines above and below the sale, and the width of the paper.
 
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use askama::Template;
 use domain::ids::StoreId;
 use domain::validation::Mistake;
 use domain::{mistake, require};
 use messages::v1::settings::{ReceiptText, Section};
+use web::body::Form;
 use web::forms::{Choice, Filled, choice};
 use web::refusal::Refusal;
 use web::sheet::seen_at;

@@ -1,11 +1,12 @@
 //! The page Taxes: the classes of the whole business, and the rates of a store that differs.
 
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use askama::Template;
 use domain::ids::StoreId;
 use domain::tax::TaxClassId;
 use messages::v1::settings::{Section, TaxRules};
 use program::taxes::rules_at_store;
+use web::body::Form;
 use web::forms::Filled;
 use web::refusal::Refusal;
 use web::sheet::seen_at;

@@ -1,9 +1,9 @@
 //! The third step: the first cashier, who may do everything at the till, since nobody else is there to approve.
 
-use actix_web::web::Form;
 use askama::Template;
 use domain::require;
 use domain::validation::{Mistake, check_text};
+use web::body::Form;
 use web::forms::Filled;
 use web::sheet::seen_at;
 

@@ -1,11 +1,12 @@
 //! The page behind the one-time link, where the owner chooses a name and a password.
 
 use actix_web::http::header;
-use actix_web::web::{Data, Form, Query};
+use actix_web::web::{Data, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::require;
 use domain::validation::{Mistake, check_text};
+use web::body::Form;
 use web::doors::Doors;
 use web::forms::Filled;
 use web::page::Ground;

@@ -1,9 +1,9 @@
 //! The first step: country, kind of business, name, taxes and receipt.
 
-use actix_web::web::Form;
 use askama::Template;
 use domain::ids::TillId;
 use messages::v1::business::{Business, StoreRecord, TillRecord};
+use web::body::Form;
 use web::forms::Filled;
 use web::sheet::seen_at;
 

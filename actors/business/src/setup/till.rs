@@ -1,12 +1,12 @@
 //! The last step, with the first till's devices and a test print, and the page that says how to make the first sale.
 
-use actix_web::web::Form;
 use askama::Template;
 use domain::country::Country;
 use domain::ids::{TillAddress, TillId};
 use domain::validation::Mistake;
 use messages::v1::business::{Business, TillRecord};
 use messages::v1::licence::Product;
+use web::body::Form;
 use web::forms::Filled;
 use web::refusal::Refusal;
 use web::sheet::seen_at;

@@ -1,6 +1,6 @@
 //! The records of stores and tills for programs. A PUT replaces a record or adds it, so it may be repeated.
 
-use actix_web::web::{Json, Path, Query};
+use actix_web::web::{Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use domain::ids::TillAddress;
 use domain::zone::Zone;
@@ -8,6 +8,7 @@ use messages::v1::business::{Directory, StoreRecord, TillDevices, TillRecord};
 use messages::v1::licence::Product;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use web::body::Json;
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ManageBusiness, OperateTills, ViewStores};

@@ -4,7 +4,7 @@
 //! a code, so that reloading the page makes another code and not another store or till.
 
 use actix_web::http::header::LOCATION;
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::ids::{StoreId, TillId};
@@ -18,6 +18,7 @@ use messages::v1::business::{Directory, StoreRecord, TillRecord};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use messages::v1::machines::{Listener, ServerSetup, TillInvitation};
 use sea_orm::DbErr;
+use web::body::Form;
 use web::console::icon;
 use web::forms::{Filled, choice, text};
 use web::page::Page;

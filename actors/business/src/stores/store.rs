@@ -1,6 +1,6 @@
 //! The page of one store: its tills, its details, and closing, reopening and replacing it.
 
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use askama::Template;
 use domain::country::Country;
 use domain::mistake;
@@ -8,6 +8,7 @@ use domain::validation::Mistake;
 use domain::zone::Zone;
 use link::gate::nodes::NodeTable;
 use messages::v1::business::StoreRecord;
+use web::body::Form;
 use web::console::icon;
 use web::forms::{ACTION, Choice, Filled, choice, stale, text};
 use web::page::Page;

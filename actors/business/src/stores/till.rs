@@ -1,10 +1,11 @@
 //! The page of one till: its name, language and devices, a test print, and closing, revoking and replacing it.
 
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use askama::Template;
 use domain::validation::Mistake;
 use messages::v1::business::TillRecord;
 use web::address::with_query;
+use web::body::Form;
 use web::console::icon;
 use web::forms::{ACTION, Filled, choice, stale, text};
 use web::page::Page;

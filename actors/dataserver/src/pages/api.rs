@@ -3,15 +3,17 @@
 pub mod operators;
 pub mod till_settings;
 
-use actix_web::HttpResponse;
-use actix_web::web::{Json, Path, Query};
+use actix_web::web::{Path, Payload, Query};
+use actix_web::{HttpRequest, HttpResponse};
 use domain::ids::ItemCode;
 use domain::item::FIELDS;
 use messages::v1::catalogue::{BarcodeRule, Item};
 use sea_orm::DbErr;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde_json::value::RawValue;
 use serde_json::{Value, json};
+use web::body::{self, Json, JsonLimits};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
@@ -20,6 +22,11 @@ use super::{Answer, Catalogue, exports};
 use crate::browse;
 use crate::invalid::english;
 use crate::publisher::edits::RowEdit;
+use crate::requests::{PublishError, ROWS_MAX};
+
+/// It has room for 10,000 items with all their fields.
+const ITEMS_LIMITS: JsonLimits = JsonLimits { containers: 200_000, values: 800_000 };
+const ITEM_BYTES_MAX: usize = 128 * 1024;
 
 /// Query parameters of a paged list.
 #[derive(Debug, Default, Deserialize)]
@@ -100,8 +107,13 @@ pub async fn put_item(
     published(&page, RowEdit::PutItem(Box::new(item))).await
 }
 
-pub async fn put_items(page: Page<ChangeCatalogue, Catalogue>, _: NoQuery, body: Json<Vec<Value>>) -> Answer {
-    let items = body.into_inner().into_iter().map(read_item).collect::<Result<_, _>>()?;
+pub async fn put_items(
+    page: Page<ChangeCatalogue, Catalogue>,
+    _: NoQuery,
+    request: HttpRequest,
+    payload: Payload,
+) -> Answer {
+    let items = read_items(body::read_json(&request, payload.into_inner(), ITEMS_LIMITS).await?)?;
     published(&page, RowEdit::PutItems(items)).await
 }
 
@@ -113,6 +125,24 @@ pub async fn put_barcode_rules(page: Page<ChangeCatalogue, Catalogue>, _: NoQuer
     let fields = ["prefix", "length", "item", "value", "decimals", "kind"];
     let rules = body.into_inner().into_iter().map(|rule| strictly::<BarcodeRule>("rule", rule, &fields));
     published(&page, RowEdit::PutBarcodeRules(rules.collect::<Result<_, _>>()?)).await
+}
+
+/// A tree of values takes many times its text, so each item is converted before the next is parsed.
+fn read_items(body: Vec<u8>) -> Result<Vec<Item>, Refusal> {
+    let malformed = |error| body::malformed(&error).as_json();
+    let texts: Vec<&RawValue> = serde_json::from_slice(&body).map_err(malformed)?;
+    if texts.len() > ROWS_MAX {
+        return Err(
+            Refusal::too_large(PublishError::TooMany { count: texts.len(), count_max: ROWS_MAX }.to_string()).as_json()
+        );
+    }
+    let read = |text: &RawValue| {
+        if text.get().len() > ITEM_BYTES_MAX {
+            return Err(Refusal::too_large(format!("An item has at most {ITEM_BYTES_MAX} bytes.")).as_json());
+        }
+        read_item(serde_json::from_str(text.get()).map_err(malformed)?)
+    };
+    texts.into_iter().map(read).collect()
 }
 
 fn read_item(mut body: Value) -> Result<Item, Refusal> {

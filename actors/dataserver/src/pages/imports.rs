@@ -5,7 +5,7 @@ mod rest;
 
 use std::time::Duration;
 
-use actix_web::web::{Form, Payload, Query};
+use actix_web::web::{Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use futures_util::StreamExt;
@@ -13,6 +13,7 @@ use sheets::FILE_BYTES_MAX;
 use tempfile::NamedTempFile;
 use tokio::io::AsyncWriteExt;
 use tokio::sync::oneshot;
+use web::body::Form;
 use web::forms::{self, Filled};
 use web::live::Fragment;
 use web::page::Page;

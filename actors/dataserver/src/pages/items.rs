@@ -1,6 +1,6 @@
 //! The form for adding, editing and removing one item.
 
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use domain::ids::ItemCode;
 use domain::item::{self, FIELDS, Item};
 use domain::quantity::Unit;
@@ -8,6 +8,7 @@ use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use web::address::escaped;
+use web::body::Form;
 use web::forms::{self, Field, Filled, Kind, choice};
 use web::page::Page;
 use web::refusal::Refusal;

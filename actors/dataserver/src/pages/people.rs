@@ -1,6 +1,6 @@
 //! Pages of till operators, with their cards, PINs, roles and stores.
 
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use askama::Template;
 use domain::ids::{OperatorNumber, StoreId};
 use domain::word::word_of;
@@ -9,6 +9,7 @@ use messages::v1::catalogue::{Operator, Role};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::escaped;
+use web::body::Form;
 use web::forms::{self, Field, Filled, Kind, stale};
 use web::places::{store_choices, store_names};
 use web::refusal::Refusal;

@@ -2,7 +2,7 @@
 
 pub mod sections;
 
-use actix_web::web::{Form, Path, Query};
+use actix_web::web::{Path, Query};
 use askama::Template;
 use domain::ids::StoreId;
 use messages::v1::business::Directory;
@@ -12,6 +12,7 @@ use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
 use serde_json::Value;
 use web::address::escaped;
+use web::body::Form;
 use web::forms::{self, Filled};
 use web::page::Page;
 use web::places::{store_choices, store_names};

@@ -1,12 +1,12 @@
 //! Takes back an entry of the log of changes. It is an ordinary change, with the same checks and rights.
 
-use actix_web::web::Form;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
 use migrations::changes::{self, undone};
 use serde_json::{Map, Value, json};
 use web::address::with_query;
+use web::body::Form;
 use web::forms::{Filled, text};
 use web::page::Page;
 use web::refusal::Refusal;

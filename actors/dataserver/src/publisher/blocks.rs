@@ -10,6 +10,7 @@ use link::datasets;
 use messages::codec::{BodyError, from_body};
 use messages::v1::catalogue::{ITEMS, Item, OPERATORS, Operator};
 use migrations::changes;
+use migrations::trail::{self, Action};
 use runtime::actor::{Handle, Scope};
 use sea_orm::DatabaseTransaction;
 
@@ -93,6 +94,10 @@ impl Handle<WriteBlock> for CataloguePublisher {
         let version = datasets::remove(&transaction, id.dataset, gone).await?;
         if id.dataset == OPERATORS {
             require_own_cards(&transaction).await?;
+        }
+        if id.dataset != OPERATORS && edits.iter().any(|edit| edit.before.is_some()) {
+            // The trail lists only the first changes of a block, so people need the name of the file.
+            trail::write(&transaction, &Action::new(id.dataset, "imported", &id.file).by(who)).await?;
         }
         changes::write(&transaction, who, self.ports.clock.now_ms(), log::of_import(id.dataset, &id.file, edits))
             .await?;

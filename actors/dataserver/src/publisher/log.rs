@@ -76,7 +76,8 @@ fn change(dataset: &'static str, key: &str, bodies: [Option<&[u8]>; 2], fallback
         }
         OPERATORS => {
             let [before, after] = of(&|body| from_body::<Operator>(body).ok().map(|it| json!(it)));
-            Change::among_stores(dataset, key, &before, &after)
+            let redo = bodies[0].map(|_| program::recovery::datasets::redo(dataset, key, bodies[1]));
+            Change { redo, ..Change::among_stores(dataset, key, &before, &after) }
         }
         _ => {
             let [before, after] = of(&|body| from_body::<BarcodeRule>(body).ok().map(|it| json!(it)));

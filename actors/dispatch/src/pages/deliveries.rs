@@ -1,8 +1,9 @@
 //! The newest mails and webhook calls, with a way to try the failed ones again and to send a test.
 
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use sea_orm::ConnectionTrait;
 use serde_json::json;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Filled, Form, button, text};
 use web::page::Page;
 use web::refusal::Refusal;
@@ -12,7 +13,9 @@ use web::table::{Cell, TableOf};
 
 use super::Answer;
 use crate::now_ms;
+use crate::outbox::Event;
 use crate::saved::Saved;
+use crate::sender::GIVEN_UP;
 
 pub(super) const PATH: &str = "/deliveries";
 
@@ -45,7 +48,15 @@ pub(super) async fn page(page: Page<OperateNode, Saved>, query: Query<Filled>) -
         (words.say("all"), PATH.to_owned(), only.is_empty()),
         (words.say("failed"), format!("{PATH}?only=failed"), !only.is_empty()),
     ];
-    list.forms.push(Form::post("", PATH, vec![button("retry", words.say("retry")), button("test", words.say("test"))]));
+    list.forms.push(Form::post(
+        "",
+        PATH,
+        vec![
+            button("retry", words.say("retry")),
+            button("test", words.say("test")),
+            button("discard", words.say("discard")).asks(words.say("discard-sure")),
+        ],
+    ));
 
     let mut channels = Section::new(words.say("channels")).note(words.say("channels-note"));
     channels.facts.extend(settings.mail.iter().map(|mail| (words.say("mail-from"), mail.from.to_string())));
@@ -62,19 +73,26 @@ pub(super) async fn page(page: Page<OperateNode, Saved>, query: Query<Filled>) -
 pub(super) async fn change(page: Page<OperateNode, Saved>, Sent(sent): Sent<Filled>) -> Answer {
     let (outbox, by) = (&page.outbox, &page.visitor.name);
     let statements = if text(&sent, ACTION) == "test" {
-        let calls = outbox.settings.webhooks.iter().map(|hook| outbox.call(hook, "test", &json!({ "by": by })));
+        let event = Event { kind: "test", cause: uuid::Uuid::now_v7(), data: &json!({ "by": by }) };
+        let calls = outbox.settings.webhooks.iter().map(|hook| outbox.queued(event.call(hook)));
         let mails = outbox
             .settings
             .alarms
             .iter()
             .filter_map(|it| outbox.mail(&it.to, &page.say("test-mail"), by.clone(), None));
         calls.chain(mails).collect()
+    } else if text(&sent, ACTION) == "discard" {
+        vec![migrations::sql(&outbox.database.writer, &format!("DELETE FROM delivery WHERE {GIVEN_UP}"), [])]
     } else {
         let again = "UPDATE delivery SET due_ms = $1, tries = 0 WHERE error <> ''";
-        vec![migrations::sql(&outbox.database.writer, again, [now_ms().into()])]
+        vec![
+            migrations::sql(&outbox.database.writer, again, [now_ms().into()]),
+            migrations::sql(&outbox.database.writer, "DELETE FROM delivery_pause", []),
+        ]
     };
     for statement in statements {
         outbox.database.writer.execute_raw(statement).await.map_err(Refusal::failed)?;
     }
-    Ok(seen_at(&format!("{PATH}?done=yes")))
+    let done = if text(&sent, ACTION) == "discard" { "" } else { "yes" };
+    Ok(seen_at(&format!("{PATH}?done={done}")))
 }

@@ -1,13 +1,14 @@
 //! A user's saved reports. A new one comes with its parameters in the address, from the link under each report.
 //! Those who manage users of the whole chain see and delete everybody's.
 
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use migrations::changes::{self, Change};
 use migrations::{rows, run};
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 use strum::VariantArray;
 use web::address::{escaped, with_query};
+use web::body::Form as Sent;
 use web::forms::{self, ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::page::Page;
 use web::refusal::Refusal;

@@ -4,7 +4,7 @@ mod movements;
 
 use std::collections::BTreeMap;
 
-use chrono::{DateTime, Datelike, FixedOffset, NaiveDate, TimeDelta};
+use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
 use serde::{Deserialize, Serialize};
 
 use crate::ids::StoreId;
@@ -14,7 +14,7 @@ use crate::money::{Money, Price};
 use crate::quantity::Quantity;
 use crate::require;
 use crate::rounding::{line_amount, worth};
-use crate::validation::{Mistake, check_amount, check_count, check_text};
+use crate::validation::{Mistake, check_amount, check_count, check_text, check_year};
 use crate::vat::VatRate;
 
 /// A hypermarket's whole range.
@@ -164,13 +164,9 @@ impl Line {
         require!(fits, "price", "bad-range", given = price, min = 0, max = PRICE_MAX);
         check_amount("amount", self.invoiced.unwrap_or_default(), AMOUNT_MAX)?;
         check_amount("amount", self.amount(), AMOUNT_MAX)?;
-        require!(self.expires.is_none_or(is_sane), "expires", "bad-year");
+        check_year("expires", self.expires)?;
         check_texts([("article", &self.article, TEXT_CHARS_MAX), ("name", &self.description, TEXT_CHARS_MAX)])
     }
-}
-
-fn is_sane(day: NaiveDate) -> bool {
-    (2000..=2999).contains(&day.year())
 }
 
 fn check_texts<const N: usize>(texts: [(&str, &String, usize); N]) -> Result<(), Mistake> {
@@ -262,8 +258,8 @@ impl Document {
             ("reference", &self.reference, PLACE_CHARS_MAX),
             ("note", &self.note, TEXT_CHARS_MAX),
         ])?;
-        require!(self.at.is_none_or(|at| is_sane(at.date_naive())), "at", "bad-year");
-        require!(self.due.is_none_or(is_sane), "due", "bad-year");
+        check_year("at", self.at)?;
+        check_year("due", self.due)?;
         check_count("lines", self.lines.len(), LINES_MAX)?;
         for (line, number) in self.lines.iter().zip(1..) {
             line.check().map_err(|mistake| mistake.within(&format!("{number}"), "."))?;
@@ -288,7 +284,7 @@ impl Document {
             require!(!needs_price || line.price.is_some(), format!("{number}.price"), "bad-empty");
             let at = self.moment_of(line);
             require!(at <= now + AHEAD_MAX, "at", "bad-future");
-            require!(is_sane(at.date_naive()), "at", "bad-year");
+            check_year("at", Some(at))?;
         }
         self.check_open(closed)
     }

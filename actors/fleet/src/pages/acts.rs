@@ -1,6 +1,7 @@
 //! Orders from the pages: a store administrator's to tills, and an operator's to actors and parked documents.
 
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::page::Page;
 use web::refusal::Refusal;

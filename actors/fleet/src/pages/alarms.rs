@@ -1,11 +1,12 @@
 //! Alarms: acknowledging and silencing them, and their limits.
 
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use migrations::changes::{self, Change};
 use migrations::run;
 use sea_orm::{DbErr, Value};
 use serde_json::json;
 use strum::VariantArray;
+use web::body::Form as Sent;
 use web::forms::{self, ACTION, Field, Filled, Form, button, choice, text};
 use web::page::Page;
 use web::refusal::Refusal;

@@ -1,8 +1,9 @@
 //! A store's licence page: its seats, its machines, and dropping a dead one.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use domain::ids::TillId;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::page::{Ground, Page};
 use web::refusal::Refusal;

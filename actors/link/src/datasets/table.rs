@@ -26,6 +26,8 @@ const PAGE_ROWS: u64 = 2_000;
 const SUMS_SERVE: Duration = Duration::from_secs(60 * 60);
 /// Rows of one DELETE, well below the 32,766 values that SQLite takes.
 const FORGET_ROWS_MAX: usize = 1_000;
+/// A node that is further ahead than this still moves the version on: see [`TableDatasets::count_on`].
+const VERSION_JUMP: u64 = 1_000_000;
 
 /// Source and sink over `dataset_row` and `dataset_head`. Clones share their state.
 #[derive(Clone, Debug)]
@@ -106,8 +108,21 @@ impl TableDatasets {
         Ok(steady.then_some(rows))
     }
 
+    /// After a restore: moves these datasets past the versions that the nodes below may have, and has those compared.
+    /// A dataset without rows moves too, so that rows which were published after the backup are taken back.
+    pub async fn jump(&self, datasets: &[&'static str]) -> Result<(), DbErr> {
+        let transaction = self.database.begin().await?;
+        for dataset in datasets {
+            let version = super::version(&transaction, dataset).await?;
+            move_head(&transaction, dataset, version + VERSION_JUMP).await?;
+        }
+        transaction.commit().await?;
+        self.look_again();
+        Ok(())
+    }
+
     /// Ask for a new comparison.
-    pub(crate) fn look_again(&self) {
+    pub fn look_again(&self) {
         self.shared.generation.fetch_add(1, Ordering::AcqRel);
     }
 

@@ -99,7 +99,8 @@ pub async fn introduce(code: &JoinCode) -> Result<Introduction, JoinError> {
     }
 }
 
-pub(super) async fn serve(request: HttpRequest, gate: web::Data<Gate>, body: web::Bytes) -> HttpResponse {
+pub(super) async fn serve(request: HttpRequest, gate: web::Data<Gate>, payload: web::Payload) -> HttpResponse {
+    let Some(body) = super::serve::read_body(payload).await else { return HttpResponse::PayloadTooLarge().finish() };
     let Ok(answer) = answer(&gate, &body).await else { return HttpResponse::ServiceUnavailable().finish() };
     let refusal = match answer {
         Answer::Introduced { .. } => None,

@@ -18,12 +18,18 @@ const BODY_BYTES_MAX: usize = 4 * 1024;
 /// Add `POST /link/enrol` and `POST /link/introduce`.
 pub fn configure(config: &mut web::ServiceConfig, gate: Gate) {
     let gate = web::Data::new(gate);
-    let resource = |path| web::resource(path).app_data(gate.clone()).app_data(web::PayloadConfig::new(BODY_BYTES_MAX));
+    let resource = |path| web::resource(path).app_data(gate.clone());
     config.service(resource(PATH).route(web::post().to(enrol)));
     config.service(resource(introduction::PATH).route(web::post().to(introduction::serve)));
 }
 
-async fn enrol(request: HttpRequest, gate: web::Data<Gate>, body: web::Bytes) -> HttpResponse {
+/// `None` past the limit. Unlike the library's extractor it unpacks nothing, which anybody could use to fill the memory.
+pub(super) async fn read_body(payload: web::Payload) -> Option<web::Bytes> {
+    payload.to_bytes_limited(BODY_BYTES_MAX).await.ok()?.ok()
+}
+
+async fn enrol(request: HttpRequest, gate: web::Data<Gate>, payload: web::Payload) -> HttpResponse {
+    let Some(body) = read_body(payload).await else { return HttpResponse::PayloadTooLarge().finish() };
     let from = request.peer_addr().map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
     let asked = serde_json::from_slice::<Request>(&body);
     let name = asked.as_ref().ok().map(|asked| asked.name.clone());
@@ -80,7 +86,7 @@ async fn certified(gate: &Gate, asked: Request) -> Result<String, Refusal> {
         return Err(refused("the token was used already: have another made"));
     }
     // Revoke the node's earlier keys, so that its previous machine loses access.
-    nodes::revoke(&transaction, &peer.name).await?;
+    crate::revocations::revoke_keys(&transaction, &peer.name, &issued.key.to_string()).await?;
     nodes::insert(&transaction, &issued).await?;
     transaction.commit().await?;
     tracing::info!(peer = peer.name, role = role.as_str(), "a node was enrolled");

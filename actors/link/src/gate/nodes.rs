@@ -1,14 +1,15 @@
 //! The keys that were certified here, in table `node_key`. Other processes change it too.
 
-use chrono::Utc;
 use migrations::database::Database;
-use migrations::entity::{enrolment, link_peer, node_key};
+use migrations::entity::{enrolment, node_key};
+use migrations::trail::{self, Action, Redo};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, DbErr, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder,
 };
 
 use crate::apply::{Peer, PeerRole};
+use crate::revocations::{self, Revocation};
 use crate::trust::key::PublicKey;
 
 /// An issued certificate.
@@ -66,8 +67,9 @@ impl NodeTable {
         Ok(rows.iter().filter_map(|row| PublicKey::from_hex(&row.key)).collect())
     }
 
-    /// Revoke every key and token of `name`, unused tokens included. Returns how many keys it had.
-    pub async fn revoke(&self, name: &str) -> Result<u64, DbErr> {
+    /// Revoke every key and token of `name`, unused tokens included. Returns how many keys it had, or `None` if there
+    /// was nothing to revoke.
+    pub async fn revoke(&self, name: &str) -> Result<Option<u64>, DbErr> {
         let transaction = self.database.begin().await?;
         let revoked = revoke_all(&transaction, name).await?;
         transaction.commit().await?;
@@ -77,10 +79,10 @@ impl NodeTable {
     /// As [`NodeTable::revoke`], for an order that may arrive late or again. `ordered_ms` only tells orders apart: one
     /// that is no later than the last does nothing, so it cannot hit a machine that has enrolled since.
     pub async fn revoke_once(&self, name: &str, ordered_ms: i64) -> Result<(), DbErr> {
-        let note = "INSERT INTO node_revocation (name, ordered_ms) VALUES ($1, $2) ON CONFLICT (name) \
-                    DO UPDATE SET ordered_ms = excluded.ordered_ms WHERE node_revocation.ordered_ms < excluded.ordered_ms";
         let transaction = self.database.begin().await?;
-        if migrations::run(&transaction, note, [name.into(), ordered_ms.into()]).await? > 0 {
+        if revocations::take_order(&transaction, name, ordered_ms).await? {
+            let order = Revocation::Order { name: name.to_owned(), ordered_ms };
+            trail::write(&transaction, &Action::unlisted(Redo::step(revocations::REDO, &order))).await?;
             let keys = revoke_all(&transaction, name).await?;
             tracing::info!(peer = name, keys, "a node was revoked from above");
         }
@@ -124,24 +126,13 @@ pub(crate) async fn insert(connection: &impl ConnectionTrait, issued: &Issued) -
     Ok(())
 }
 
-pub(crate) async fn revoke(connection: &impl ConnectionTrait, name: &str) -> Result<u64, DbErr> {
-    use node_key::Column;
-    let revoked = node_key::Entity::update_many()
-        .col_expr(Column::RevokedMs, Expr::value(Utc::now().timestamp_millis()))
-        .filter(Column::Name.eq(name))
-        .filter(Column::RevokedMs.is_null())
-        .exec(connection)
-        .await?;
-    Ok(revoked.rows_affected)
-}
-
-async fn revoke_all(connection: &impl ConnectionTrait, name: &str) -> Result<u64, DbErr> {
-    let revoked = revoke(connection, name).await?;
-    let tokens = link_peer::Entity::update_many().col_expr(link_peer::Column::Revoked, Expr::value(true));
-    tokens.filter(link_peer::Column::Name.eq(name)).exec(connection).await?;
+/// Returns how many keys it had, or `None` if it had no key, token or invitation.
+async fn revoke_all(connection: &impl ConnectionTrait, name: &str) -> Result<Option<u64>, DbErr> {
+    let keys = revocations::revoke_keys(connection, name, "").await?;
+    let had_token = revocations::revoke_token(connection, name, &[]).await?;
     let unused = enrolment::Entity::delete_many().filter(enrolment::Column::UsedBy.is_null());
-    unused.filter(enrolment::Column::Name.eq(name)).exec(connection).await?;
-    Ok(revoked)
+    let invitations = unused.filter(enrolment::Column::Name.eq(name)).exec(connection).await?.rows_affected;
+    Ok((keys > 0 || had_token || invitations > 0).then_some(keys))
 }
 
 fn ms(seconds: u64) -> i64 {

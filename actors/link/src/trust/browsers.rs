@@ -25,6 +25,7 @@ use own::{OwnCertificate, WantedNames};
 
 /// A burst of connections reads the files and the interfaces only once.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
+const EXPIRY_WARNING: Duration = Duration::from_secs(2 * 86_400);
 
 /// A certificate chain and its key, in PEM files.
 #[derive(Clone, Debug)]
@@ -77,6 +78,7 @@ pub struct BrowserCertificate {
 struct State {
     source: Source,
     looked_at: Instant,
+    logged_expiry_s: Option<u64>,
     problem: Option<String>,
 }
 
@@ -107,7 +109,7 @@ impl BrowserCertificate {
     }
 
     fn new(listen: &str, source: Source) -> BrowserCertificate {
-        let state = State { source, looked_at: Instant::now(), problem: None };
+        let state = State { source, looked_at: Instant::now(), logged_expiry_s: None, problem: None };
         BrowserCertificate { listen: listen.to_owned(), state: Mutex::new(state) }
     }
 
@@ -119,6 +121,21 @@ impl BrowserCertificate {
     /// As of the last look. It only reads memory.
     pub fn problem(&self) -> Option<String> {
         self.state().problem.clone()
+    }
+
+    /// Returns when the certificate expires, from two days before that on: some issuers' certificates last less than a
+    /// week. It is logged once.
+    pub fn expiry_warning(&self) -> Option<String> {
+        let until_s = super::certificate::expiry(self.current().cert.first()?)?;
+        if until_s > UnixTime::now().as_secs() + EXPIRY_WARNING.as_secs() {
+            return None;
+        }
+        let until =
+            chrono::DateTime::from_timestamp(until_s.cast_signed(), 0)?.format("%Y-%m-%d %H:%M UTC").to_string();
+        if self.state().logged_expiry_s.replace(until_s) != Some(until_s) {
+            tracing::error!(until, "the certificate for browsers has expired or is about to: renew it");
+        }
+        Some(until)
     }
 
     pub fn status(&self) -> CertificateStatus {

@@ -106,6 +106,16 @@ pub fn check(trusted: &[CertificateDer<'_>], chain: &[CertificateDer<'_>], usage
     Ok(Shown { peer, key, from_s, until_s })
 }
 
+/// The Unix second at which a certificate expires, whoever has issued it.
+pub(super) fn expiry(certificate: &CertificateDer<'_>) -> Option<u64> {
+    let certificate = EndEntityCert::try_from(certificate).ok()?;
+    let never = UnixTime::since_unix_epoch(Duration::from_secs(LAST_SECOND + 1));
+    match certificate.verify_for_usage(ALGORITHMS, &[], &[], never, KeyUsage::server_auth(), None, None) {
+        Err(Error::CertExpired { not_after, .. }) => Some(not_after.as_secs()),
+        _ => None,
+    }
+}
+
 /// Whether the key of `certificate` signed `text`.
 pub fn has_signed(certificate: &CertificateDer<'_>, text: &[u8], signature: &[u8]) -> bool {
     EndEntityCert::try_from(certificate)

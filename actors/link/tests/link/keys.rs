@@ -276,7 +276,7 @@ fn fault_f28_a_revoked_key_is_dropped_within_a_second() {
         // As another process does it, by the file.
         let beside = NodeTable::new(server_database(&dir, "office.db").await);
         let begun = Instant::now();
-        assert_eq!(beside.revoke("S1/1").await.unwrap(), 1);
+        assert_eq!(beside.revoke("S1/1").await.unwrap(), Some(1));
         until("the till is out", async || {
             let status = one.status().await;
             (!status.connected, status)

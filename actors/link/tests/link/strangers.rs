@@ -16,7 +16,8 @@ use crate::world::{Server, play, store_peer, till_peer};
 fn tokens_in_the_table_are_checked_and_revoked() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let tokens = TokenTable::new(server_database(&dir, "hq.db").await);
+        let database = server_database(&dir, "hq.db").await;
+        let tokens = TokenTable::new(database.clone());
         tokens.add(&store_peer(), "first").await.unwrap();
         tokens.add(&store_peer(), "second").await.unwrap();
         assert_eq!(tokens.peers().await.unwrap(), [store_peer()]);
@@ -25,7 +26,7 @@ fn tokens_in_the_table_are_checked_and_revoked() {
         let as_till = Peer { role: PeerRole::Till, ..store_peer() };
         assert!(tokens.admit(&as_till, "second").await.is_err());
         assert!(tokens.admit(&till_peer(1), "second").await.is_err());
-        tokens.revoke("S1").await.unwrap();
+        link::below::revoke(&database, "S1").await.unwrap();
         assert_eq!(tokens.admit(&store_peer(), "second").await.unwrap_err(), "\"S1\" is no longer admitted");
         assert!(tokens.peers().await.unwrap().is_empty());
     });

@@ -271,6 +271,10 @@ pub enum Ask {
     /// A supervisor's approval. `right` is the name of the right.
     #[display("a supervisor must allow this: {right}")]
     Approval { right: String },
+    /// Is a shift to open although the clock seems wrong? `other` is the store's time or, if `is_set_back`, that of the
+    /// till's last entry.
+    #[display("this till's clock says {till}, but {} {other}", if *is_set_back { "its last entry is of" } else { "the store's says" })]
+    Clock { till: String, other: String, is_set_back: bool },
 }
 
 fn how_to_measure(unit: Unit) -> String {
@@ -301,6 +305,8 @@ pub enum Answer {
     Quantity(Quantity),
     Gift(String),
     Pin(String),
+    /// The shift is to open with the clock as it is.
+    ClockAccepted,
 }
 
 /// A document that is not fiscal.

@@ -1,12 +1,13 @@
 //! The page of printers, screens and routes, with a test print.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use domain::mistake;
 use domain::validation::Mistake;
 use messages::v1::kitchen::{OrderKind, Outlet, Printer, Route, Routing, SetRouting, Ticket, TicketId, TicketItem};
 use serde_json::{Value, json};
 use uuid::Uuid;
+use web::body::Form as Sent;
 use web::forms::{self, ACTION, Field, Filled, Form, Kind, button, cell, choice, rows_of, text};
 use web::page::Page;
 use web::refusal::Refusal;

@@ -3,10 +3,11 @@
 
 use actix_web::HttpResponse;
 use actix_web::http::header::{CACHE_CONTROL, ContentType};
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use askama::Template;
 use messages::v1::kitchen::{Routing, TicketId, TicketItem, TicketState};
 use web::address::escaped;
+use web::body::Form as Sent;
 use web::forms::{Filled, text};
 use web::page::Page;
 use web::refusal::Refusal;

@@ -1,8 +1,8 @@
 //! The page of tickets: those that wait for a person's decision, and what became of the latest.
 
 use actix_web::HttpResponse;
-use actix_web::web::Form as Sent;
 use messages::v1::kitchen::{Decision, Deliver, TicketId, TicketState};
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::page::Page;
 use web::refusal::Refusal;

@@ -106,7 +106,7 @@ where
         Location::File(_) => {
             let file = at.folder()?.join(FILE);
             let store = DatabaseStore::open_sqlite(&file).await?;
-            let done = change_in(&store, &clock, Some(Seen::beside(&file)), work).await?;
+            let done = change_in(at, &store, &clock, Some(Seen::beside(&file)), work).await?;
             store.close().await?;
             Ok(done)
         }
@@ -115,7 +115,7 @@ where
             let turn = queue.take_now().await.context("the account book cannot be opened")?;
             let turn = turn
                 .map_err(|holder| anyhow::anyhow!("{holder} is using the account book: stop it, or use its pages"))?;
-            let done = change_in(&turn.store(), &clock, None, work).await;
+            let done = change_in(at, &turn.store(), &clock, None, work).await;
             turn.give_back().await;
             done
         }
@@ -126,6 +126,7 @@ where
 pub(super) async fn restored(at: &Office) -> anyhow::Result<()> {
     match at.location()? {
         Location::File(_) => {
+            snapshot(at).await?.close().await?;
             let _claim = at.claim()?;
             Seen::beside(&at.folder()?.join(FILE)).declare_restored()?;
         }
@@ -137,11 +138,13 @@ pub(super) async fn restored(at: &Office) -> anyhow::Result<()> {
             change(at, declare).await?;
         }
     }
+    program::recovery::declare_restored(&at.folder()?)?;
     println!("rights are granted again once every store has reported what it knows");
     Ok(())
 }
 
 async fn change_in<R, E>(
+    at: &Office,
     store: &DatabaseStore,
     clock: &Clock,
     seen: Option<Seen>,
@@ -159,7 +162,15 @@ where
     root.mark_time(now);
     let done = work(&mut root, now)?;
     if let Some(Sealed { block, pages, .. }) = writer.seal(&mut root, now) {
+        let actions = crate::recovery::actions_of(&block);
+        let database = if actions.is_empty() { None } else { Some(at.open().await?) };
         store.append(block, pages).await?;
+        if let Some(database) = database {
+            for action in &actions {
+                migrations::trail::write(&database.writer, action).await?;
+            }
+            database.close().await?;
+        }
     }
     Ok(done)
 }

@@ -44,6 +44,7 @@ pub(crate) fn numbered(words: &Words, key: &str, number: impl ToString) -> Strin
 pub fn state_text(words: &Words, customer: &Customer) -> String {
     match customer.forward {
         Some(into) => numbered(words, "state-merged", into),
+        None if customer.erased => words.say("state-erased"),
         None if customer.closed => words.say("state-closed"),
         None if customer.blocked => words.say("state-blocked"),
         None => words.say("state-open"),

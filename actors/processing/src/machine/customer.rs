@@ -51,6 +51,9 @@ pub struct Customer {
     /// The customer who referred this one.
     #[serde(default)]
     pub referred_by: Option<u64>,
+    /// The personal data was erased, and the account closed for good.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub erased: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,11 +9,13 @@
 
 mod days;
 pub mod desk;
+mod erasure;
 mod grants;
 mod late;
 pub mod looks;
 pub mod merges;
 pub mod people;
+pub(crate) mod redo;
 mod sync;
 pub mod terms;
 
@@ -166,6 +168,7 @@ pub struct Root {
     wants: BTreeMap<AccountId, Vec<Want>>,
     nonces: u64,
     pass: days::Pass,
+    is_redoing: bool,
 }
 
 /// A store, for operators and tests.

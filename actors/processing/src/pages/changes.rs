@@ -21,7 +21,8 @@ use crate::desk::words::{
 use crate::machine::Now;
 use crate::machine::customer::{Card, CardState, Customer, Held};
 use crate::machine::root::looks::WalletNow;
-use crate::machine::root::{AskedFor, Done, PeopleError, Root};
+use crate::machine::root::{Asked, AskedFor, Done, PeopleError, Root};
+use crate::recovery::DeskChange;
 
 fn does(words: &Words, value: &'static str, label: &str) -> Button {
     button(value, words.say(label))
@@ -180,7 +181,13 @@ fn day_max(sent: &Filled) -> Result<Option<i64>, ChangeError> {
     Ok(given(sent, "day_max").map(|_| amount(&typed_amount(sent, "day_max"))).transpose()?)
 }
 
-/// Run the pressed button's action. Returns the `done` parameter for the redirect.
+pub(super) struct Carried {
+    /// The `done` parameter of the redirect.
+    pub(super) word: &'static str,
+    pub(super) redo: Option<DeskChange>,
+}
+
+/// Run the pressed button's action.
 pub(super) fn carry(
     root: &mut Root,
     notation: Notation,
@@ -188,12 +195,15 @@ pub(super) fn carry(
     sent: &Filled,
     by: OperatorNumber,
     now: Now,
-) -> Result<&'static str, ChangeError> {
+) -> Result<Carried, ChangeError> {
     let (action, known, number) = (text(sent, ACTION), text(sent, "card"), text(sent, "number"));
     let of_this = |root: &Root| match root.whose(known).map(|customer| customer.owner) {
         Some(known) if known == owner => Ok(()),
         _ => Err(PeopleError::UnknownNumber(known.to_owned())),
     };
+    if root.customer(owner).is_some_and(|customer| customer.erased) {
+        return Err(PeopleError::Erased(owner).into());
+    }
     root.mark_time(now);
     match action {
         "block" => root.update_customer(owner, |customer| customer.blocked = true)?,
@@ -246,7 +256,8 @@ pub(super) fn carry(
         "adjust" | "transfer" => return move_amount(root, owner, sent, by, now),
         _ => return Err(ChangeError::Unknown),
     }
-    Ok("saved")
+    let edited = root.customer(owner).filter(|_| !["merge", "unmerge"].contains(&action));
+    Ok(Carried { word: "saved", redo: edited.cloned().map(DeskChange::Edited) })
 }
 
 fn move_amount(
@@ -255,7 +266,7 @@ fn move_amount(
     sent: &Filled,
     by: OperatorNumber,
     now: Now,
-) -> Result<&'static str, ChangeError> {
+) -> Result<Carried, ChangeError> {
     let operation = operation_of(text(sent, "operation")).ok_or(ChangeError::OldPage)?;
     let (wallet, asset) = wallet_of_key(text(sent, "wallet")).ok_or(ChangeError::Wallet)?;
     let sum = typed_amount(sent, "amount");
@@ -268,8 +279,10 @@ fn move_amount(
         let to = account_of(root, other, wallet, asset)?;
         AskedFor::Give2 { from, to, amount: amount(&sum)? }
     };
-    match asked(root, operation, by, what, now)? {
-        Done::Waits { .. } => Ok("asked"),
-        Done::Posted { .. } => Ok("saved"),
-    }
+    let redo = Some(DeskChange::Asked(Asked { operation, by: by.clone(), reference: 0, what: what.clone() }));
+    let word = match asked(root, operation, by, what, now)? {
+        Done::Waits { .. } => "asked",
+        Done::Posted { .. } => "saved",
+    };
+    Ok(Carried { word, redo })
 }

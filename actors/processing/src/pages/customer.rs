@@ -13,8 +13,8 @@ use web::sheet::{Section, Sheet, Told, seen_at};
 use web::texts::Words;
 
 use super::{
-    Accounts, Answer, PATH, against, ask, by, changes, customer_path, draw, file, list, log, look, statement, told,
-    words_of,
+    Accounts, Answer, PATH, against, ask, by, changes, customer_path, draw, file, list, log, look, personal, statement,
+    told, words_of,
 };
 use crate::desk::notation::Notation;
 use crate::desk::tables::{self, Names, numbered};
@@ -26,8 +26,6 @@ use crate::statement::Wanted;
 
 /// Movements shown on a page.
 const LINES_SHOWN: usize = 100;
-/// Most movements in a file.
-const LINES_EXPORTED: usize = 100_000;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
@@ -91,7 +89,7 @@ fn chosen(seen: &Seen, query: &Query) -> Option<(Wallet, u32, AccountId)> {
 async fn shown<R>(page: &Page<R, Accounts>, owner: &str, query: &Query, mut told: Told) -> Answer {
     let (words, seen) = (&page.words, seen(page, owner).await?);
     let path = customer_path(seen.customer.owner);
-    let may_change = page.may(Right::ChangeAccounts);
+    let may_change = page.may(Right::ChangeAccounts) && !seen.customer.erased;
     let tier = (page.tier)(seen.customer.clone()).await.map_err(Refusal::failed)?;
     let mut sections = vec![facts(words, &seen, tier.as_ref())];
 
@@ -127,15 +125,13 @@ async fn shown<R>(page: &Page<R, Accounts>, owner: &str, query: &Query, mut told
             }
             told.refusal = Some(refusal);
         }
-        let lines_max = if is_file { LINES_EXPORTED } else { LINES_SHOWN };
+        let lines_max = if is_file { statement::LINES_EXPORTED } else { LINES_SHOWN };
         let wanted = Wanted { wallet: account, as_of, lines_max, with_rights: query.rights };
-        let mut read = statement::read(words, &page.root, &query.from, &wanted).await?;
-        // An export keeps reading, however far back the movements go.
-        while let Some(next) = read.next.filter(|_| is_file && read.lines.len() < LINES_EXPORTED) {
-            let further = statement::go_on(words, &page.root, next, &wanted).await?;
-            read.lines.extend(further.lines);
-            read.next = further.next;
-        }
+        let read = if is_file {
+            statement::read_all(words, &page.root, &query.from, &wanted).await?
+        } else {
+            statement::read(words, &page.root, &query.from, &wanted).await?
+        };
         let made = tables::statement(&words_of(words, &query.format), &read.lines, &seen.names, clock);
         if let Some(file) = file("statement", &query.format, &made) {
             return file;
@@ -147,6 +143,7 @@ async fn shown<R>(page: &Page<R, Accounts>, owner: &str, query: &Query, mut told
     if !seen.merges.is_empty() {
         sections.push(merges(words, &seen, &path, may_change));
     }
+    sections.extend(may_change.then(|| personal::section(words, &path)));
     let title = numbered(words, "customer-title", seen.customer.owner);
     draw(page, &title, Sheet { told, tab: PATH, sections, ..Sheet::default() })
 }
@@ -205,10 +202,16 @@ fn merges(words: &Words, seen: &Seen, path: &str, may_change: bool) -> Section {
 pub(super) async fn change(
     page: Page<ChangeAccounts, Accounts>,
     owner: actix_web::web::Path<String>,
-    sent: actix_web::web::Form<Filled>,
+    sent: web::body::Form<Filled>,
 ) -> Answer {
     let number: u64 = owner.parse().map_err(|_| missing(&page.words))?;
     let (sent, person) = (sent.into_inner(), by(&page));
+    if web::forms::text(&sent, web::forms::ACTION) == "erase" {
+        return match personal::erase(&page, number).await {
+            Ok(()) => Ok(seen_at(&format!("{}?done=saved", customer_path(number)))),
+            Err(refusal) => shown(&page, &owner, &Query::default(), Told::refused(refusal, sent)).await,
+        };
+    }
     let operation = operation_of(web::forms::text(&sent, "operation"));
     let ids = operation.map(|operation| operation.line(1)).into_iter().collect();
     let (words, wanted) = (page.words, sent.clone());
@@ -219,16 +222,16 @@ pub(super) async fn change(
             return Ok(Err(stale));
         }
         let before = log::customer(root, number, now);
-        let word =
+        let carried =
             changes::carry(root, notation, number, &wanted, person, now).map_err(|error| against(&words, &error))?;
-        Ok(Ok((word, before, log::customer(root, number, now))))
+        Ok(Ok((carried, before, log::customer(root, number, now))))
     });
     let told = match changed.await.flatten() {
-        Ok(Ok((word, before, mut after))) => {
+        Ok(Ok((changes::Carried { word, redo }, before, mut after))) => {
             if word == "asked" {
                 after["requested"] = log::form(&sent);
             }
-            log::write(&page, &number.to_string(), &before, &after).await;
+            log::write(&page, &number.to_string(), &before, &after, redo).await;
             return Ok(seen_at(&format!("{}?done={word}", customer_path(number))));
         }
         Ok(Err(stale)) => stale,

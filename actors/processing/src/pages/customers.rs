@@ -21,6 +21,7 @@ use crate::desk::tables;
 use crate::desk::words::{MONEY_ASSET, birthday};
 use crate::machine::customer::{Customer, Held};
 use crate::machine::root::RequestState;
+use crate::recovery::DeskChange;
 use serde_json::Value;
 
 /// Most customers that a search finds.
@@ -143,7 +144,7 @@ fn wanted(sent: &Filled) -> Result<NewCustomer, ChangeError> {
     })
 }
 
-pub(super) async fn add(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
+pub(super) async fn add(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
     let opened = match wanted(&sent) {
         Ok(wanted) => change(&page, Vec::new(), move |root, now| open(root, wanted, now)).await,
         Err(error) => Err(against(&page.words, &error)),
@@ -151,7 +152,8 @@ pub(super) async fn add(page: Page<ChangeAccounts, Accounts>, sent: actix_web::w
     match opened {
         Ok(owner) => {
             let record = look(&page, move |root, now| log::customer(root, owner, now)).await?;
-            log::write(&page, &owner.to_string(), &Value::Null, &record).await;
+            let redo = look(&page, move |root, _| root.customer(owner).cloned().map(DeskChange::Edited)).await?;
+            log::write(&page, &owner.to_string(), &Value::Null, &record, redo).await;
             Ok(seen_at(&format!("{}?done=saved", customer_path(owner))))
         }
         Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,

@@ -17,6 +17,7 @@ use web::texts::Words;
 use super::{Accounts, Answer, Query, SCANNED_AT_ONCE, against, by, draw, field, look, told, typed_amount};
 use crate::desk::gift::{Batch, CARDS_AT_ONCE, NAME, block, check_label, issue, random};
 use crate::desk::{english, tables};
+use crate::recovery::DeskChange;
 
 pub(super) const PATH: &str = "/accounts/gift";
 
@@ -79,18 +80,21 @@ fn forms(words: &Words) -> Vec<Form> {
     ]
 }
 
-pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
+pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
     let done = match text(&sent, ACTION) {
-        "issue" => issue_all(&page, &sent).await,
+        "issue" => issue_all(&page, &sent).await.map(|()| None),
         "block" => {
             let number = text(&sent, "number").to_owned();
-            super::change(&page, Vec::new(), move |root, _| block(root, &number)).await
+            super::change(&page, Vec::new(), move |root, _| {
+                block(root, &number).map(|()| root.whose(&number).cloned().map(DeskChange::Edited))
+            })
+            .await
         }
         _ => Err(Refusal::bad_request(page.say("refused-action"))),
     };
     match done {
-        Ok(()) => {
-            super::log::write(&page, "gift cards", &serde_json::Value::Null, &super::log::form(&sent)).await;
+        Ok(redo) => {
+            super::log::write(&page, "gift cards", &serde_json::Value::Null, &super::log::form(&sent), redo).await;
             Ok(seen_at(&format!("{PATH}?done=saved")))
         }
         Err(refusal) => shown(&page, Told::refused(refusal, sent.into_inner())).await,

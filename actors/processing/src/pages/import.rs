@@ -115,7 +115,7 @@ async fn preview(page: &Importer, file: Arc<TempPath>, choices: Choices) -> Resu
     Ok(())
 }
 
-pub(super) async fn submit(page: Importer, sent: actix_web::web::Form<Filled>) -> Answer {
+pub(super) async fn submit(page: Importer, sent: web::body::Form<Filled>) -> Answer {
     match act(&page, &sent).await {
         Ok(()) => Ok(seen_at(PATH)),
         Err(refusal) => shown(&page, Told::refused(refusal, sent.into_inner())),

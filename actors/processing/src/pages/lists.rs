@@ -84,7 +84,7 @@ fn budget_of(words: &Words, sent: &Filled) -> Result<(u32, u32, Option<i64>), St
     Ok((number("asset", "refused-programme-number")?, number("campaign", "refused-campaign-number")?, most))
 }
 
-pub(super) async fn set_budget(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
+pub(super) async fn set_budget(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
     let (words, wanted) = (page.words, sent.clone());
     let saved = ask(&page, Vec::new(), move |root, now| {
         let (asset, campaign, most) = budget_of(&words, &wanted).map_err(Refusal::against_rules)?;
@@ -97,7 +97,7 @@ pub(super) async fn set_budget(page: Page<ChangeAccounts, Accounts>, sent: actix
     });
     let told = match saved.await.flatten() {
         Ok(None) => {
-            super::log::write(&page, "budgets", &serde_json::Value::Null, &super::log::form(&sent)).await;
+            super::log::write(&page, "budgets", &serde_json::Value::Null, &super::log::form(&sent), None).await;
             return Ok(seen_at(&format!("{BUDGETS}?done=saved")));
         }
         Ok(Some(stale)) => stale,

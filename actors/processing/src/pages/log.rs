@@ -10,9 +10,10 @@ use super::Accounts;
 use crate::desk::words::{card_word, decimal, wallet_word};
 use crate::machine::Now;
 use crate::machine::root::Root;
+use crate::recovery::{AREA, DeskChange};
 
 /// A whole number is enough to pay with.
-fn masked(number: &str) -> String {
+pub(super) fn masked(number: &str) -> String {
     format!("…{}", number.get(number.len().saturating_sub(4)..).unwrap_or_default())
 }
 
@@ -48,9 +49,24 @@ pub(super) fn form(sent: &Filled) -> Value {
     Map::from_iter(shown.map(field)).into()
 }
 
-pub(super) async fn write<R>(page: &Page<R, Accounts>, subject: &str, before: &Value, after: &Value) {
+pub(super) async fn write<R>(
+    page: &Page<R, Accounts>,
+    subject: &str,
+    before: &Value,
+    after: &Value,
+    redo: Option<DeskChange>,
+) {
+    write_change(page, Change::between(AREA, subject, before, after), redo).await;
+}
+
+pub(super) async fn write_change<R>(page: &Page<R, Accounts>, change: Change, redo: Option<DeskChange>) {
+    let subject = change.subject.clone();
+    let change = Change { redo: redo.as_ref().map(DeskChange::redo), ..change };
     let written = async {
-        let (transaction, change) = (page.log.begin().await?, Change::between("accounts", subject, before, after));
+        let transaction = page.log.begin().await?;
+        if let Some(urgent) = redo.as_ref().and_then(DeskChange::urgent_part) {
+            migrations::trail::write(&transaction, &urgent).await?;
+        }
         changes::write(&transaction, &page.visitor.name, page.clock.now_ms(), [change]).await?;
         transaction.commit().await
     };

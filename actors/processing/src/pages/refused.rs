@@ -72,6 +72,8 @@ impl Reason for PeopleError {
             PeopleError::BadCertificate => at_most(words, "refused-certificate", domain::tax::EXEMPTION_CHARS_MAX),
             PeopleError::Merged(owner) => numbered(words, "refused-customer-merged", owner),
             PeopleError::Blocked(owner) => numbered(words, "refused-customer-blocked", owner),
+            PeopleError::Unsettled(_) => words.say("refused-unsettled"),
+            PeopleError::Erased(_) => words.say("refused-erased"),
             PeopleError::WithItself => words.say("refused-merge-with-itself"),
             PeopleError::NoMerge => words.say("refused-no-merge"),
             PeopleError::TooLate => words.with("refused-merge-too-late", [("days", UNMERGE_DAYS.into())]),

@@ -13,6 +13,7 @@ use crate::desk::english;
 use crate::desk::tables::{self, Names};
 use crate::desk::words::{operation_of, operation_text};
 use crate::machine::root::{Request, RequestState};
+use crate::recovery::DeskChange;
 use serde_json::json;
 
 pub(super) const PATH: &str = "/accounts/requests";
@@ -75,7 +76,7 @@ fn form(words: &Words, request: &Request, is_own: bool) -> Form {
     Form::post("", PATH, buttons).hidden("operation", operation_text(request.operation))
 }
 
-pub(super) async fn judge(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
+pub(super) async fn judge(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
     match decide(&page, &sent).await {
         Ok(()) => Ok(seen_at(&format!("{PATH}?done=saved"))),
         Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,
@@ -100,6 +101,13 @@ async fn decide(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<
     let what = judged.await?;
     let [before, after] =
         ["waiting", if allow { "allowed" } else { "refused" }].map(|state| json!({ "name": what, "request": state }));
-    log::write(page, &operation_text(operation), &before, &after).await;
+    log::write(
+        page,
+        &operation_text(operation),
+        &before,
+        &after,
+        Some(DeskChange::Judged { operation, by: by(page), allow }),
+    )
+    .await;
     Ok(())
 }

@@ -53,12 +53,26 @@ pub(super) async fn read(words: &Words, root: &Door<Root>, from: &str, wanted: &
     go_on(words, root, place, wanted).await
 }
 
-pub(super) async fn go_on(
+/// Most movements in a file.
+pub(super) const LINES_EXPORTED: usize = 100_000;
+
+/// The same for a file: it keeps reading until it has all lines that are wanted, however far back they are.
+pub(super) async fn read_all(
     words: &Words,
     root: &Door<Root>,
-    place: Place,
+    from: &str,
     wanted: &Wanted,
 ) -> Result<Statement, Refusal> {
+    let mut all = read(words, root, from, wanted).await?;
+    while let Some(next) = all.next.filter(|_| all.lines.len() < wanted.lines_max) {
+        let further = go_on(words, root, next, wanted).await?;
+        all.lines.extend(further.lines);
+        all.next = further.next;
+    }
+    Ok(all)
+}
+
+async fn go_on(words: &Words, root: &Door<Root>, place: Place, wanted: &Wanted) -> Result<Statement, Refusal> {
     let store = root.store().map_err(|error| unreadable(words, error.into()))?;
     statement::read(store.as_ref(), place, wanted).await.map_err(|error| Refusal::failed(error.to_string()))
 }

@@ -54,10 +54,10 @@ fn form(words: &Words, action: &'static str, peers: &[PeerStanding], names: &Nam
         .fields(vec![field(words, "store", "column-store", which), field(words, "reason", "field-reason", Kind::Text)])
 }
 
-pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: actix_web::web::Form<Filled>) -> Answer {
+pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
     match request(&page, &sent).await {
         Ok(()) => {
-            super::log::write(&page, "stores", &serde_json::Value::Null, &super::log::form(&sent)).await;
+            super::log::write(&page, "stores", &serde_json::Value::Null, &super::log::form(&sent), None).await;
             Ok(seen_at(&format!("{PATH}?done=asked")))
         }
         Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,

@@ -6,6 +6,7 @@ use std::time::Duration;
 use actix_web::web::{Payload, block};
 use domain::mistake;
 use futures_util::StreamExt as _;
+use migrations::trail::Action;
 use tempfile::{NamedTempFile, TempPath};
 use tokio::io::AsyncWriteExt as _;
 use web::page::Page;
@@ -17,6 +18,7 @@ use super::{Accounts, by, change, look};
 use crate::desk::import::{self, Choices, Entry, FILE_BYTES_MAX, Report, explained};
 use crate::desk::notation::Notation;
 use crate::desk::words::sentence;
+use crate::recovery::AREA;
 
 /// Rows in one turn of the writer: a few milliseconds.
 const ROWS_AT_ONCE: usize = 250;
@@ -77,6 +79,9 @@ impl Checked {
                 change(page, Vec::new(), move |root, now| report.apply(root, &part, &person, now).map(|()| report))
                     .await?;
         }
+        let counts = format!("new: {}; changed: {}", report.new, report.changed);
+        page.trail
+            .note(Action::new(AREA, "imported", super::import::PATH).by(&page.visitor.name).with_details(&counts));
         tracing::info!(by = %page.visitor.name, new = report.new, changed = report.changed, "customers were imported");
         Ok(report)
     }

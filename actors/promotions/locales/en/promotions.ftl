@@ -274,7 +274,6 @@ bad-item = the catalogue has no item “{ $given }”
 bad-store = there is no store or zone “{ $given }”
 bad-member = “{ $given }” does not fit: write a name, a colon, and its members between commas
 bad-one-of = Fill in exactly one of these: { $given }.
-bad-period = it must be later than the beginning
 bad-past = it has passed already
 bad-not-earlier = only what is published can be ended, and only earlier than planned
 bad-stack = a price or a set cannot go on top of others; let the other promotion go on top of this one

@@ -1,11 +1,12 @@
 //! The same for programs, in JSON. What they send is published at once.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Json, Path};
+use actix_web::web::Path;
 use chrono::NaiveDateTime;
 use domain::promotion::{Groups, Promotion};
 use serde::Deserialize;
 use serde_json::{Value, json};
+use web::body::Json;
 use web::report::export::attachment;
 
 use super::{Answer, Editor, Viewer, refusal};

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use domain::ids::StoreId;
 use domain::loyalty::phone;
 use domain::mistake;
 use domain::promotion::Groups;
 use domain::validation::Mistake;
 use serde_json::json;
+use web::body::Form as Sent;
 use web::forms::{Filled, Form, Kind, button, text};
 use web::refusal::Refusal;
 use web::sheet::{Section, Told, seen_at};

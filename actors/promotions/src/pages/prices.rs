@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use actix_web::web::{Form as Sent, Path, Query};
+use actix_web::web::{Path, Query};
 use domain::item::Item;
 use domain::money::{Money, Price};
 use domain::prices::{Pack, PriceDocument, PriceKind, PriceRow, ROWS_MAX, changed_by, with_ending};
@@ -12,6 +12,7 @@ use domain::{mistake, require};
 use messages::v1::catalogue::ITEMS;
 use serde_json::json;
 use strum::VariantArray;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::page::Page;
 use web::refusal::Refusal;
@@ -122,7 +123,8 @@ pub(super) async fn list(page: Viewer, query: Query<Filled>) -> Answer {
 
 async fn draw_one(page: &Page<impl Sized, Book>, id: u32, format: &str, told: Told) -> Answer {
     let words = &page.words;
-    let (document, state) = page.get::<PriceDocument>(id).await.map_err(|error| refusal(words, error))?;
+    let (document, state) =
+        record::visible::<PriceDocument>(page, id).await?.ok_or_else(|| Refusal::other_stores(&page.visitor))?;
     let codes = document.rows.iter().map(|row| row.item.0.as_str());
     let items: BTreeMap<String, Item> =
         catalogue::by_keys(&page.database.reader, ITEMS, codes).await.map_err(Refusal::failed)?;

@@ -1,8 +1,9 @@
 //! The list of promotions, and the page of one.
 
-use actix_web::web::{Form as Sent, Path, Query};
+use actix_web::web::{Path, Query};
 use domain::promotion::{Condition, Promotion};
 use sea_orm::DbErr;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Filled, text};
 use web::page::Page;
 use web::refusal::Refusal;
@@ -22,7 +23,7 @@ fn kind_text(words: &Words, what: &str, kind: &str) -> String {
 pub(super) async fn list(page: Viewer, query: Query<Filled>) -> Answer {
     let words = &page.words;
     let mut all = record::list::<Promotion>(&page, PROMOTIONS, words.say("all-promotions"), &query).await?;
-    all.links.push((words.say("download"), "/api/v1/promotions".to_owned()));
+    all.links.extend(page.link("download", "/api/v1/promotions".to_owned()));
     let table = Rows::new(kinds::KINDS)
         .text("kind", |(kind, _)| kind_text(words, "kind", kind))
         .text("example", |(kind, _)| kind_text(words, "example", kind))
@@ -76,12 +77,17 @@ async fn facts(book: &Book, words: &Words, promotion: &Promotion) -> Result<Vec<
 
 async fn draw_one(page: &Page<impl Sized, Book>, id: u32, query: &Filled, mut told: Told) -> Answer {
     let words = &page.words;
-    let (promotion, state) = page.get::<Promotion>(id).await.map_err(|error| refusal(words, error))?;
+    let (promotion, state) =
+        record::visible::<Promotion>(page, id).await?.ok_or_else(|| Refusal::other_stores(&page.visitor))?;
     let mut about = Section::new(explain::name_of(words, id, None));
     about.facts = record::facts(page, &promotion, state, &promotion.stores);
     about.facts.extend(facts(page, words, &promotion).await.map_err(Refusal::failed)?);
     about.forms = record::forms(page, PROMOTIONS, &promotion, state, editor::of(words, &promotion));
     let mut sections = vec![about];
+    // Results and trials tell about other stores too.
+    if !page.visitor.stores.is_all() {
+        return draw(page, &promotion.name, PROMOTIONS, told, sections);
+    }
     if state != State::Draft && page.may(Right::ViewSales) {
         sections.extend(results::sections(page, &promotion).await?);
     }

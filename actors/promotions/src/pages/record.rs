@@ -75,6 +75,21 @@ pub(super) fn facts<R: Record>(
     ]
 }
 
+/// Users who are bound to stores see what was published for one of those, by its code, its zone or the whole chain.
+pub(super) async fn visible<R: Record>(page: &Page<impl Sized, Book>, id: u32) -> Result<Option<(R, State)>, Refusal> {
+    let (record, state) = page.get::<R>(id).await.map_err(|error| refusal(&page.words, error))?;
+    let stores = &page.visitor.stores;
+    if stores.is_all() {
+        return Ok(Some((record, state)));
+    }
+    let zones = page.groups().await.map_err(Refusal::failed)?.zones;
+    let is_theirs = |place: &String| {
+        stores.has(place) || zones.get(place).is_some_and(|zone| zone.iter().any(|it| stores.has(it.as_str())))
+    };
+    let applies = record.places().is_empty() || record.places().iter().any(is_theirs);
+    Ok((applies && state != State::Draft).then_some((record, state)))
+}
+
 pub(super) async fn list<R: Record>(
     page: &Page<impl Sized, Book>,
     path: &str,
@@ -82,13 +97,19 @@ pub(super) async fn list<R: Record>(
     query: &Filled,
 ) -> Result<Section, Refusal> {
     let (words, before) = (&page.words, text(query, "before").parse().unwrap_or(u32::MAX));
-    let all = page.list::<R>(before, ROWS_SHOWN as u32).await.map_err(Refusal::failed)?;
+    let listed = page.list::<R>(before, ROWS_SHOWN as u32).await.map_err(Refusal::failed)?;
+    let mut all = Vec::new();
+    for row in &listed {
+        if page.visitor.stores.is_all() || visible::<R>(page, u32::try_from(row.id).unwrap_or(0)).await?.is_some() {
+            all.push(row);
+        }
+    }
     // The list does not read which stores a record is for, so it goes by the clock of the business.
     let now = page.now();
     let moments = |it: &crate::book::Listed| {
         (typed::moment("", &it.from_at).ok().flatten(), typed::moment("", &it.until_at).ok().flatten())
     };
-    let table = Rows::new(&all)
+    let table = Rows::new(all.iter().copied())
         .text("name", |it| &it.name)
         .count("number", |it| it.id)
         .text("state", |it| standing(words, it.state.parse().unwrap_or(State::Draft), moments(it), now..=now))
@@ -96,7 +117,7 @@ pub(super) async fn list<R: Record>(
         .table();
     let link = |row: usize| Some(format!("{path}/{}", all[row].id));
     let mut section = Section::new(title).table(words, &table, &words.say("none-yet"), link);
-    let last = all.last().filter(|_| all.len() == ROWS_SHOWN);
+    let last = listed.get(ROWS_SHOWN - 1);
     section.links.extend(last.map(|last| (words.say("next-page"), format!("{path}?before={}", last.id))));
     Ok(section)
 }

@@ -1,10 +1,11 @@
 //! One dish on a phone: how many, for whom, and its modifiers.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use askama::Template;
 use domain::ids::ItemCode;
 use uuid::Uuid;
+use web::body::Form as Sent;
 use web::forms::{Filled, text};
 use web::page::Page;
 use web::refusal::Refusal;

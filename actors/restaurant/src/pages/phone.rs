@@ -4,11 +4,12 @@
 use std::sync::Arc;
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use askama::Template;
 use messages::v1::kitchen::OrderKind;
 use uuid::Uuid;
 use web::address::escaped;
+use web::body::Form as Sent;
 use web::forms::{Filled, text};
 use web::live::Fragment;
 use web::page::Page;

@@ -3,13 +3,14 @@
 use std::str::FromStr;
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use domain::ids::ItemCode;
 use domain::money::plain_amount;
 use domain::validation::Mistake;
 use domain::{mistake, require};
 use messages::v1::settings::TaxRules;
 use serde_json::{Value, json};
+use web::body::Form as Sent;
 use web::forms::{self, Field, Filled, Form, Kind, button, cell, choice, rows_of, text};
 use web::page::Page;
 use web::refusal::Refusal;

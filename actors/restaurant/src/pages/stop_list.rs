@@ -1,8 +1,8 @@
 //! The stop list: what has run out, and what is about to.
 
 use actix_web::HttpResponse;
-use actix_web::web::Form as Sent;
 use domain::ids::ItemCode;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::page::Page;
 use web::refusal::Refusal;

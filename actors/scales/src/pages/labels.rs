@@ -4,7 +4,7 @@ mod sheet_svg;
 
 use actix_web::HttpResponse;
 use actix_web::http::header;
-use actix_web::web::{Form, Query};
+use actix_web::web::Query;
 use askama::Template;
 use domain::ids::ItemCode;
 use messages::codec::from_body;
@@ -13,6 +13,7 @@ use migrations::entity::dataset_row;
 use sea_orm::EntityTrait;
 use serde::Deserialize;
 use web::address::escaped;
+use web::body::Form;
 use web::forms::{self, Filled};
 use web::page::Page;
 use web::refusal::Refusal;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use chrono::Days;
+use chrono::{Days, TimeDelta};
 use domain::item::Item;
 use domain::quantity::Quantity;
 use domain::stock::document::{Document, Kind, Line, State};
@@ -10,12 +10,12 @@ use domain::stock::{self, Key, Movement, PER_LINE, Value};
 use domain::validation::Mistake;
 use domain::word::word_of;
 use domain::{mistake, require};
-use migrations::{bulk, incidents};
+use migrations::{bulk, counters, incidents};
 use program::taxes::read_tax_rules;
 use sea_orm::DbErr;
 use uuid::Uuid;
 
-use super::{answers, find, get, note, store};
+use super::{answers, find, get, note, note_in_trail, store};
 use crate::ledger::{self, Booking, Cause, Stored};
 use crate::rows::{self, values};
 use crate::sales::FRESH;
@@ -25,6 +25,8 @@ use crate::{Change, Error, catalogue, setup};
 const SOURCES_MAX: usize = 1_000_000;
 /// Items that an incident names.
 const NAMED_MAX: usize = 10;
+/// An older date is a mistyped year.
+const AGE_MAX: TimeDelta = TimeDelta::days(5 * 366);
 
 pub(super) async fn post(change: &Change, who: &str, mut document: Document) -> Result<Document, Error> {
     let to = &change.to;
@@ -45,16 +47,25 @@ pub(super) async fn post(change: &Change, who: &str, mut document: Document) -> 
     }
     complete(change, &mut document).await?;
     document.check_posting(change.now, change.closed)?;
+    if document.at.is_some_and(|at| change.now - at > AGE_MAX) {
+        return Err(mistake!("at", "bad-years-ago").into());
+    }
     check_references(change, &document).await?;
     let last = "SELECT COALESCE(MAX(number), 0) FROM stock_document WHERE store = ? AND kind = ?";
     let last = rows::one(to, last, values![&document.store, word_of(&document.kind)]).await?;
-    (document.number, document.state) = (last.unwrap_or(0_i64) + 1, State::Posted);
+    let counter = format!("stock {} {}", word_of(&document.kind), document.store);
+    document.number = counters::next(to, &counter, last.unwrap_or(0)).await?;
+    document.state = State::Posted;
     store(change, &mut document).await?;
     note(change, document.id, who, "posted", String::new()).await?;
+    note_in_trail(change, who, "posted", &document).await?;
     if document.kind != Kind::Order {
         begin_keeping(change, &document).await?;
     }
     book(change, &document, [reversals, document.movements()].concat(), Cause::Document(document.id)).await?;
+    if document.replaces != 0 {
+        begin_later(change, &get(to, document.replaces).await?).await?;
+    }
     setup::learn(change, &document).await?;
     update_basis(change, &document).await?;
     Ok(document)
@@ -63,6 +74,7 @@ pub(super) async fn post(change: &Change, who: &str, mut document: Document) -> 
 pub(super) async fn reverse(change: &Change, who: &str, document: Document) -> Result<(), Error> {
     let reversals = cancel(change, who, document.clone()).await?;
     book(change, &document, reversals, Cause::Document(document.id)).await?;
+    begin_later(change, &document).await?;
     update_basis(change, &Document { state: State::Reversed, ..document }).await
 }
 
@@ -73,6 +85,7 @@ async fn cancel(change: &Change, who: &str, mut document: Document) -> Result<Ve
     document.state = State::Reversed;
     store(change, &mut document).await?;
     note(change, document.id, who, "reversed", String::new()).await?;
+    note_in_trail(change, who, "reversed", &document).await?;
     let reversal = |Stored { movement, .. }| {
         let key = Key { line: -movement.key.line, ..movement.key };
         Movement { key, quantity: -movement.quantity, kind: stock::Kind::Reversal, cost: None, ..movement }
@@ -173,7 +186,7 @@ async fn check_references(change: &Change, document: &Document) -> Result<(), Er
 /// A store keeps stock from the moment of its earliest document.
 async fn begin_keeping(change: &Change, document: &Document) -> Result<(), DbErr> {
     let (to, store) = (&change.to, &document.store);
-    let since_ms = document.lines.iter().map(|line| document.moment_of(line).timestamp_millis()).min();
+    let since_ms = first_moment_ms(document);
     bulk::write(to, &ledger::STORE, values![store, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
     let text = "UPDATE stock_store SET since_ms = ? WHERE store = ? AND (since_ms IS NULL OR since_ms > ?)";
     if rows::run(to, text, values![since_ms, store, since_ms]).await? > 0 {
@@ -181,6 +194,31 @@ async fn begin_keeping(change: &Change, document: &Document) -> Result<(), DbErr
             .await?;
     }
     Ok(())
+}
+
+/// If the store kept stock from the moment of `reversed`, it now does from its next document, and earlier sales go.
+async fn begin_later(change: &Change, reversed: &Document) -> Result<(), Error> {
+    let to = &change.to;
+    let store = &reversed.store;
+    let since_ms = rows::one::<Option<i64>>(to, "SELECT since_ms FROM stock_store WHERE store = ?", values![store])
+        .await?
+        .flatten();
+    if reversed.kind == Kind::Order || first_moment_ms(reversed) != since_ms {
+        return Ok(());
+    }
+    let next = "SELECT MIN(m.at_ms) FROM stock_document d JOIN stock_movement m ON m.till = 0 AND m.number = d.id \
+                WHERE d.store = ? AND d.state = 'posted'";
+    let next_ms = rows::one::<Option<i64>>(to, next, values![store]).await?.flatten();
+    rows::run(to, "UPDATE stock_store SET since_ms = ? WHERE store = ?", values![next_ms, store]).await?;
+    let earlier = "SELECT number FROM stock_movement WHERE store = ? AND till > 0 AND at_ms < ? LIMIT 1";
+    if rows::one::<i64>(to, earlier, values![store, next_ms.unwrap_or(i64::MAX)]).await?.is_some() {
+        crate::rebuild::compute(change, Some(store)).await?;
+    }
+    Ok(())
+}
+
+fn first_moment_ms(document: &Document) -> Option<i64> {
+    document.lines.iter().map(|line| document.moment_of(line).timestamp_millis()).min()
 }
 
 /// Books movements of a document, and all that follows from them.

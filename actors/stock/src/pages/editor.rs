@@ -83,6 +83,10 @@ pub(super) async fn sections(visit: &Visit, draft: &Document, from: usize) -> Re
     fields[0] = fields[0].clone().heading(visit.say("about"));
     let columns =
         COLUMNS.into_iter().filter(|column| has_column(kind, column)).map(|it| choice(it, label(&visit.words, it)));
+    let typed_at = visit.moment(&draft.store, "at", web::forms::text(&visit.told.filled, "at")).ok().flatten();
+    if is_long_ago(visit, typed_at.or(draft.at)) {
+        fields.push(visit.field("is_date_right", Kind::Flag));
+    }
     fields.push(visit.field("lines", Kind::Rows(columns.collect())).heading(label(&visit.words, "lines")));
     let line = |line: &Line| {
         let damaged = Some(line.damaged).filter(|it| !it.is_zero());
@@ -177,8 +181,15 @@ async fn read(visit: &Visit, mut draft: Document) -> Result<Document, Error> {
     let counted_ms = (kind == Of::Count && is_undated).then(|| visit.asked.now.timestamp_millis());
     carry_over(kind, draft.lines[page.clone()].to_vec(), &mut new, counted_ms);
     draft.lines.splice(page, new);
-    scans::fill_prices(visit.db(), &mut draft).await?;
+    scans::fill_prices(visit.db(), &mut draft, &visit.visitor.stores).await?;
     Ok(draft)
+}
+
+/// An older date is more often a slip than a late invoice, and it revalues everything since.
+const QUESTIONED_FROM_DAYS: i64 = 60;
+
+fn is_long_ago(visit: &Visit, at: Option<chrono::DateTime<chrono::FixedOffset>>) -> bool {
+    at.is_some_and(|at| (visit.asked.now - at).num_days() > QUESTIONED_FROM_DAYS)
 }
 
 fn version(visit: &Visit) -> Result<u32, Mistake> {
@@ -195,7 +206,13 @@ pub(super) async fn act(visit: &Visit) -> Answer {
     let dated = |document: Document| Document { at: document.at.or(Some(visit.asked.now)), ..document };
     Ok(Reply::Go(match action {
         "save" => stock.save(who, read(visit, document).await?).await.map(|_| visit.here_with("done", "saved"))?,
-        "post" => stock.enter(who, dated(read(visit, document).await?)).await.map(|_| address_of(id, "posted"))?,
+        "post" => {
+            let draft = read(visit, document).await?;
+            if is_long_ago(visit, draft.at) && visit.sent("is_date_right").is_empty() {
+                return Err(mistake!("at", "bad-long-ago", max = QUESTIONED_FROM_DAYS).into());
+            }
+            stock.enter(who, dated(draft)).await.map(|_| address_of(id, "posted"))?
+        }
         "delete" => {
             stock.delete(who, id, version(visit)?).await.map(|()| address(DOCUMENTS, &[("done", "deleted")]))?
         }
@@ -217,6 +234,6 @@ pub(super) async fn upload(visit: &Visit) -> Answer {
         return Ok(Reply::NotYours);
     }
     visit.stock().read_lines(&mut draft, visit.body.clone()).await?;
-    scans::fill_prices(visit.db(), &mut draft).await?;
+    scans::fill_prices(visit.db(), &mut draft, &visit.visitor.stores).await?;
     Ok(Reply::Go(address_of(visit.stock().save(&visit.visitor.name, draft).await?.id, "saved")))
 }

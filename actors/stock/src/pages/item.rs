@@ -142,7 +142,10 @@ async fn movements(
 }
 
 async fn terms(visit: &Visit, stores: &BTreeSet<String>, store: &str, item: &str) -> Result<Section, Error> {
-    let terms = setup::terms(visit.db(), store, Some(vec![item])).await?.remove(item).unwrap_or_default();
+    let terms = setup::terms(visit.db(), store, Some(vec![item]), &visit.visitor.stores)
+        .await?
+        .remove(item)
+        .unwrap_or_default();
     let suppliers = setup::suppliers(visit.db()).await?;
     let is_chain = store.is_empty() && stores.len() > 1;
     let mut section = Section::new(visit.say(if is_chain { "terms-chain" } else { "terms" }));

@@ -35,7 +35,7 @@ fn store_filter(visit: &Visit, stores: &BTreeSet<String>, store: &str) -> Option
 
 /// Goods that the store makes itself are not ordered.
 async fn proposals(visit: &Visit, store: &str) -> Result<Vec<(String, ItemNeed)>, Error> {
-    let mut all = needs::of_store(visit.db(), store, visit.now_in(store)).await?;
+    let mut all = needs::of_store(visit.db(), store, &visit.visitor.stores, visit.now_in(store)).await?;
     all.retain(|_, it| it.need.to_order().is_positive());
     let recipes = setup::recipes_of(visit.db(), all.keys().map(String::as_str).collect()).await?;
     let is_made = |item: &str| recipes.of(item, i64::MAX).is_some_and(|it| it.is_made_to_order || !it.parts.is_empty());
@@ -111,7 +111,7 @@ async fn table<'a, T>(
 pub(super) async fn warnings(visit: &Visit) -> Answer {
     let (stores, db, today) = (visit.stores().await?, visit.db(), visit.today());
     let store = chosen(visit, &stores)?;
-    let all = needs::of_store(db, store, visit.now_in(store)).await?;
+    let all = needs::of_store(db, store, &visit.visitor.stores, visit.now_in(store)).await?;
 
     let negative: Vec<_> = all.iter().filter(|(_, it)| it.need.stock < Quantity::ZERO).collect();
     let negative: Vec<_> = negative

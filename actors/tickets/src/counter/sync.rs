@@ -28,6 +28,7 @@ impl Counter {
             gate: self.own.gate,
             watching: self.watching,
             has_named_taxes: true,
+            run: Some(self.own.run),
         }
     }
 

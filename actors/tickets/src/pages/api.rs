@@ -1,12 +1,13 @@
 //! The interface for web sites and agents, described in `deploy/TICKETS.md`.
 
 use actix_web::http::header::AUTHORIZATION;
-use actix_web::web::{Data, Json, Path};
+use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use data_encoding::HEXLOWER;
 use domain::money::Money;
 use serde_json::{Value, json};
 use uuid::Uuid;
+use web::body::Json;
 use web::refusal::Refusal;
 use web::texts::Language;
 
@@ -75,6 +76,7 @@ pub(super) async fn seats(server: Data<TicketServer>, request: HttpRequest, id: 
 }
 
 pub(super) async fn book(server: Data<TicketServer>, request: HttpRequest, Json(wish): Json<Wish>) -> Answer {
+    let wish = Wish { visitor: Some(web::client::address(&request)), ..wish };
     answer(&server, &request, move |venue, channel, now| {
         ensure(!wish.id.is_nil(), Refused::NoBooking)?;
         venue.book(wish, channel, now).map(of_booking)

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Path, Payload, Query};
+use actix_web::web::{Path, Payload, Query};
+use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use serde::Deserialize;
 use serde_json::json;
+use web::body::{self, BodyError, Form as Sent, Format, JsonLimits};
 use web::forms::{Field, Filled, Form, Kind, button, cell, text};
 use web::refusal::Refusal;
 use web::report::Rows;
@@ -16,7 +17,7 @@ use web::texts::Words;
 use super::picture::Picture;
 use super::{Answer, Grid, Is, Manager, grid_field, mistaken, read, read_grid};
 use crate::plan::pretix::{self, FILE_BYTES_MAX};
-use crate::plan::{Design, HallId, drawn};
+use crate::plan::{Design, HallId, SEATS_MAX, drawn};
 use crate::venue::Hall;
 
 pub(super) const PATH: &str = "/halls";
@@ -135,12 +136,15 @@ pub(super) async fn save(page: Manager, id: Path<HallId>, Sent(sent): Sent<Fille
 }
 
 /// The body is the file. A new hall gets the plan's own name; a hall of that name gets the plan.
-pub(super) async fn import(page: Manager, id: Path<HallId>, body: Payload) -> Answer {
+pub(super) async fn import(page: Manager, id: Path<HallId>, request: HttpRequest, payload: Payload) -> Answer {
+    /// Each seat is an object with a position and a handful of fields.
+    const LIMITS: JsonLimits = JsonLimits { containers: 3 * SEATS_MAX, values: 16 * SEATS_MAX };
     let (id, words) = (*id, &page.words);
     let imported = async {
         let too_large = || Refusal::too_large(words.with("bad-plan-size", [("max", (FILE_BYTES_MAX >> 20).into())]));
-        let bytes = body.to_bytes_limited(FILE_BYTES_MAX).await.map_err(|_| too_large())?;
-        let bytes = bytes.map_err(|error| Refusal::bad_request(error.to_string()))?;
+        let bytes = body::read(&request, payload.into_inner(), FILE_BYTES_MAX, Format::Json(LIMITS)).await;
+        let bytes = bytes
+            .map_err(|error| if matches!(error, BodyError::TooManyBytes(_)) { too_large() } else { error.refusal() })?;
         let read = actix_web::web::block(move || pretix::read(&bytes)).await.map_err(Refusal::failed)?;
         let (name, draft) = read.map_err(|mistake| mistaken(words, &mistake))?;
         let name =

@@ -1,11 +1,12 @@
 //! The customers' pages: choose a session and seats, and get a number to pay with at the box office.
 
 use actix_web::http::header::{self, ContentType};
-use actix_web::web::{Data, Form as Sent, Path};
+use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::money::Money;
 use uuid::Uuid;
+use web::body::Form as Sent;
 use web::forms::{Field, Filled, Form, Kind, button, choice, text};
 use web::refusal::Refusal;
 use web::sheet::seen_at;
@@ -112,7 +113,9 @@ async fn draw_session(
         .hidden(SEATS, "")
         .hidden("id", Uuid::from_u128(rand::random()).to_string());
     let form = form
-        .note(words.with("book-help", [("time", words.moment(setup.released(&session)).into())]))
+        .note(
+            words.with("book-help", [("time", words.moment(setup.collected_by(&session, server.clock.now())).into())]),
+        )
         .fields(fields.into());
     draw(
         words,
@@ -146,6 +149,7 @@ pub(super) async fn book(
         zone: of("zone"),
         tariff: of("tariff"),
         name: of("name"),
+        visitor: Some(web::client::address(&request)),
     };
     match server.run(&words, move |venue, now| venue.book(wish, Channel::Public, now)).await {
         Ok(booking) => Ok(seen_at(&format!("/booking/{}", booking.id))),

@@ -1,9 +1,10 @@
 //! The reports of a period, on a page or as a file, and one ticket by its number.
 
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use chrono::NaiveDate;
 use strum::VariantArray;
 use web::address::escaped;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::page::Page;
 use web::refusal::Refusal;

@@ -1,7 +1,8 @@
 //! The schedule: the sessions of a week, and a form that plans a show for weeks at once.
 
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use chrono::{Datelike, Days, NaiveDate, NaiveTime};
+use web::body::Form as Sent;
 use web::forms::{Field, Filled, Form, Kind, button, cell, choice, rows_of, text};
 use web::refusal::Refusal;
 use web::report::Rows;
@@ -101,11 +102,11 @@ pub(super) async fn plan(page: Manager, Sent(sent): Sent<Filled>) -> Answer {
         };
         let times: Vec<_> =
             of("times").split([',', ' ', ';']).filter(|it| !it.is_empty()).map(time).collect::<Result<_, _>>()?;
-        let from = day("from").filter(|day| day.year() < 9_000).ok_or_else(|| refused("bad-period", ""))?;
+        let from = day("from").filter(|day| day.year() < 9_000).ok_or_else(|| refused("bad-run", ""))?;
         let days: Vec<NaiveDate> =
             from.iter_days().take_while(|it| *it <= day("to").unwrap_or(from)).take(DAYS_MAX + 1).collect();
         if days.len() > DAYS_MAX || times.len() > TIMES_MAX {
-            return Err(refused("bad-period", ""));
+            return Err(refused("bad-run", ""));
         }
         let weekdays: Vec<_> =
             rows_of(&values, "weekdays").filter_map(|day| day.as_str()?.parse::<u32>().ok()).collect();

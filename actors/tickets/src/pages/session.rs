@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form as Sent, Path, Query};
+use actix_web::web::{Path, Query};
 use domain::ids::TillId;
 use strum::VariantArray;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
 use web::refusal::Refusal;
 use web::report::Rows;
@@ -18,6 +19,7 @@ use crate::programme::SessionId;
 use crate::refusal::{Refusal as Refused, ensure};
 use crate::reports;
 use crate::seats::{Mark, SeatState};
+use crate::venue::bookings::Channel;
 
 async fn draw(page: &Manager, id: SessionId, seat: Option<SeatNo>, told: Told) -> Answer {
     let (words, here) = (&page.words, format!("{}/{id}", schedule::PATH));
@@ -63,10 +65,24 @@ async fn draw(page: &Manager, id: SessionId, seat: Option<SeatNo>, told: Told) -
         .text("customer", |it| it.name.clone())
         .text("seats", |it| it.tickets.iter().map(|it| plan.name_of(it.grant.seat)).collect::<Vec<_>>().join(", "))
         .text("until", |it| words.moment(it.until));
-    let reserved =
+    let mut reserved =
         Section::new(words.say("session-bookings")).table(words, &table.table(), &words.say("none"), |_| None);
+    if bookings.iter().any(|booking| booking.channel == Channel::Public) {
+        let cancel = |value, label| button(value, words.say(label)).asks(words.say("session-cancel-public-sure"));
+        reserved.forms.push(Form::post(
+            "",
+            &here,
+            vec![
+                cancel("cancel_public", "session-cancel-public"),
+                cancel("cancel_all_public", "session-cancel-all-public"),
+            ],
+        ));
+    }
 
     let mut changes = Section::new(words.say("session-changes"));
+    if session.scale.is_empty() {
+        seats.note = words.say("session-revived");
+    }
     let scale =
         Field::new("scale", words.say("column-scale"), choices(programme.setup.prices.iter().map(|it| &it.scale)));
     changes
@@ -111,11 +127,16 @@ pub(super) async fn act(page: Manager, id: Path<SessionId>, Sent(sent): Sent<Fil
             let count = text(&form, "count").parse().unwrap_or(usize::MAX);
             seats = (0..plan.seats.len() as SeatNo).filter(is_meant).take(count).collect::<BTreeSet<_>>();
         }
-        ensure(!seats.is_empty() || ["scale", "cancel"].contains(&action), Refused::NoSeat)?;
+        ensure(
+            !seats.is_empty() || ["scale", "cancel", "cancel_public", "cancel_all_public"].contains(&action),
+            Refused::NoSeat,
+        )?;
         match action {
             "keep" => venue.mark(id, &seats, &mark, &by, now)?,
             "release" => venue.unmark(id, &seats, &by, now),
             "scale" => venue.set_scale(id, text(&form, "scale").to_owned(), now)?,
+            "cancel_public" => venue.cancel_public_bookings(Some(id), &by, now)?,
+            "cancel_all_public" => venue.cancel_public_bookings(None, &by, now)?,
             "cancel" => venue.cancel_session(id, &by, now)?,
             _ => return Ok(format!("seat={}", seats.first().unwrap_or(&0))),
         }

@@ -1,9 +1,10 @@
 //! The pages of the set-up: shows, prices, seasons and passes, gates.
 
-use actix_web::web::{Form as Sent, Query};
+use actix_web::web::Query;
 use messages::v1::settings::TaxRules;
 use program::taxes::read_tax_rules;
 use serde_json::{Value, json};
+use web::body::Form as Sent;
 use web::forms::{Field, Filled, Form, Kind, button, text};
 use web::refusal::Refusal;
 use web::sheet::{Section, Sheet, Told, seen_at};
@@ -52,7 +53,7 @@ const TABS: [Tab; 4] = [
             "prices",
             &[("scale", Text), ("zone", Text), ("tariff", Text), ("price", Decimal), ("least", Whole)],
         )],
-        numbers: &["hold_minutes", "release_minutes", "public_percent"],
+        numbers: &["hold_minutes", "release_minutes", "public_percent", "visitor_seats", "collect_hours"],
     },
     Tab {
         name: "seasons",
@@ -92,6 +93,8 @@ impl Tab {
     fn fields(&self, words: &Words) -> Vec<Field> {
         let number = |(at, name): (usize, &&str)| {
             let field = Field::new(*name, words.say(&format!("setup-{}", name.replace('_', "-"))), Kind::Whole);
+            // The forms of earlier releases lack these, which then stay as they are.
+            let field = if ["visitor_seats", "collect_hours"].contains(name) { field.optional() } else { field };
             if at == 0 { field.heading(words.say("setup-limits")) } else { field }
         };
         self.grids
@@ -169,7 +172,12 @@ pub(super) async fn save(page: Manager, Sent(sent): Sent<Filled>) -> Answer {
         let changed = tab.read(words, &sent, tax)?;
         let put = page.change(words, move |venue, now| {
             let mut all = json!(venue.programme().setup);
-            changed.as_object().into_iter().flatten().for_each(|(name, value)| all[name] = value.clone());
+            changed
+                .as_object()
+                .into_iter()
+                .flatten()
+                .filter(|(_, value)| !value.is_null())
+                .for_each(|(name, value)| all[name] = value.clone());
             venue.put_setup(serde_json::from_value(all).expect("each part has been read as its type"), now)
         });
         put.await

@@ -1,8 +1,8 @@
 //! What each till and gate holds, and writing off one that is lost. A manager asks for that; anybody else who can sign
 //! in, such as a cashier with number and PIN, confirms it.
 
-use actix_web::web::Form as Sent;
 use domain::ids::TillId;
+use web::body::Form as Sent;
 use web::forms::{ACTION, Field, Filled, Form, button, text};
 use web::page::Page;
 use web::refusal::Refusal;
@@ -30,6 +30,11 @@ async fn draw(page: &Witness, told: Told) -> Answer {
             gate.map(|gate| gate.name.clone()).unwrap_or_default()
         });
     let mut section = Section::new(words.say("tills-held")).table(words, &table.table(), &words.say("none"), |_| None);
+    for till in page.awaited.borrow().iter().filter(|_| page.may(Right::ManageTickets)) {
+        let go_on = button("go_on", words.say("tills-go-on")).asks(words.say("tills-go-on-sure"));
+        let note = words.with("tills-awaited", [("name", till.to_string().into())]);
+        section.forms.push(Form::post("", PATH, vec![go_on]).note(note).hidden("till", till.to_string()));
+    }
     if page.may(Right::ManageTickets) && !tills.is_empty() {
         let till = Field::new("till", words.say("column-till"), choices(tills.keys().map(TillId::to_string)));
         let form = Form::post(words.say("tills-write-off"), PATH, vec![button("ask", words.say("tills-ask"))]);
@@ -53,10 +58,14 @@ pub(super) async fn page(page: Witness) -> Answer {
 pub(super) async fn act(page: Witness, Sent(sent): Sent<Filled>) -> Answer {
     let (action, by) = (text(&sent, ACTION).to_owned(), page.visitor.name.clone());
     let till = text(&sent, "till").parse().map(TillId).map_err(|_| Refusal::no_such_page())?;
-    if action == "ask" && !page.may(Right::ManageTickets) {
+    if ["ask", "go_on"].contains(&action.as_str()) && !page.may(Right::ManageTickets) {
         return Err(Refusal::right_missing(&page.visitor, Right::ManageTickets));
     }
     let done = page.run(&page.words, move |venue, now| {
+        if action == "go_on" {
+            venue.stop_awaiting(till);
+            return Ok(());
+        }
         if action == "confirm" {
             return venue.write_off(till, &by, now);
         }

@@ -2,12 +2,13 @@
 
 use actix_web::HttpResponse;
 use actix_web::http::header::{HeaderName, HeaderValue};
-use actix_web::web::{Json, Payload, Query};
+use actix_web::web::{Payload, Query};
 use askama::Template;
 use serde::Deserialize;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
+use web::body::Json;
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::AdmitGuests;

@@ -3,11 +3,13 @@
 use std::collections::BTreeSet;
 
 use chrono::NaiveDateTime;
+use domain::item::search_form;
 use domain::validation::is_plain;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::Venue;
+use super::recovery::VenueChange;
 use crate::Now;
 use crate::best::best;
 use crate::plan::{NAME_CHARS_MAX, SeatNo, Zone};
@@ -21,7 +23,7 @@ use crate::ticket::{Pricing, TICKETS_MAX, Ticket, check_bundles};
 pub const PUBLIC_SEATS_MAX: usize = 10;
 const FOUND_MAX: usize = 9;
 /// So that the first ones are not taken for a count of seats or a row.
-const NUMBERS_FROM: BookingNo = 1_000;
+pub(super) const NUMBERS_FROM: BookingNo = 1_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -46,6 +48,9 @@ pub struct Wish {
     pub zone: String,
     pub tariff: String,
     pub name: String,
+    /// The address from which it came to the public page.
+    #[serde(skip)]
+    pub visitor: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,6 +62,9 @@ pub struct Booking {
     pub until: NaiveDateTime,
     /// Those that are not sold yet.
     pub tickets: Vec<Ticket>,
+    /// A digest of [`Wish::visitor`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub visitor: Option<u64>,
 }
 
 impl Venue {
@@ -67,7 +75,10 @@ impl Venue {
         ensure(!self.ended.contains_key(&wish.id), Refusal::NoBooking)?;
         ensure(is_plain(&wish.name, NAME_CHARS_MAX), Refusal::BadName(NAME_CHARS_MAX as u32))?;
         let (session, plan) = (self.programme.on_sale(wish.session, now)?, self.session(wish.session)?.1);
-        let until = self.setup.released(session);
+        self.require_reports()?;
+        let visitor = wish.visitor.as_ref().filter(|_| channel == Channel::Public).map(crate::digest);
+        let until =
+            if visitor.is_some() { self.setup.collected_by(session, now) } else { self.setup.released(session) };
         ensure(now.naive_local() < until, Refusal::NotOnSale)?;
         let count = if wish.seats.is_empty() { wish.count } else { wish.seats.len() };
         let most = if channel == Channel::Public { PUBLIC_SEATS_MAX } else { TICKETS_MAX };
@@ -79,6 +90,13 @@ impl Venue {
                 (reserved + count) * 100 <= plan.capacity() * self.setup.public_percent as usize,
                 Refusal::QuotaUsed,
             )?;
+            let held = self
+                .bookings
+                .values()
+                .filter(|it| visitor.is_some() && it.visitor == visitor)
+                .map(|it| it.tickets.len());
+            let limit = self.setup.visitor_seats;
+            ensure(limit == 0 || held.sum::<usize>() + count <= limit as usize, Refusal::VisitorLimit(limit))?;
         }
         let open = Slot { mark: quota_of(&channel), taker: None };
         let is_wanted = |Zone { name: zone, .. }: &Zone| {
@@ -108,12 +126,34 @@ impl Venue {
         check_bundles(&tickets)?;
 
         self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + 1;
-        let booking = Booking { number: self.counters.booking, id: wish.id, name: wish.name, channel, until, tickets };
-        let slot = Slot { mark: Some(Mark::Reserved(booking.number)), taker: None };
-        seen.into_iter()
-            .for_each(|seat| self.put((wish.session, seat), slot.clone(), &booking.number.to_string(), now));
-        self.bookings.insert(booking.number, booking.clone());
+        let booking =
+            Booking { number: self.counters.booking, id: wish.id, name: wish.name, channel, until, tickets, visitor };
+        self.put_booking(booking.clone(), now);
         Ok(booking)
+    }
+
+    pub(super) fn put_booking(&mut self, booking: Booking, now: Now) {
+        for seat in booking.tickets.iter().filter_map(Ticket::place) {
+            self.put(
+                seat,
+                Slot { mark: Some(Mark::Reserved(booking.number)), ..self.slot(seat) },
+                &booking.number.to_string(),
+                now,
+            );
+        }
+        self.note(VenueChange::Booked(booking.clone()));
+        self.bookings.insert(booking.number, booking);
+    }
+
+    /// The reservations from the public page, of one session or of all.
+    fn public_bookings(&self, session: Option<SessionId>) -> Vec<Uuid> {
+        let is_meant =
+            |it: &&Booking| it.tickets.iter().any(|ticket| session.is_none_or(|id| ticket.grant.session == id));
+        self.bookings.values().filter(|it| it.channel == Channel::Public).filter(is_meant).map(|it| it.id).collect()
+    }
+
+    pub fn cancel_public_bookings(&mut self, session: Option<SessionId>, by: &str, now: Now) -> Result<(), Refusal> {
+        self.public_bookings(session).into_iter().try_for_each(|id| self.cancel_booking(id, by, now))
     }
 
     pub fn booking(&self, id: Uuid) -> Result<Booking, Refusal> {
@@ -130,8 +170,8 @@ impl Venue {
         if let Some(booking) = text.parse().ok().and_then(|number| self.bookings.get(&number)) {
             return vec![booking.clone()];
         }
-        let text = text.to_lowercase();
-        crate::wire::fitting(self.bookings.values().filter(|it| it.name.to_lowercase().contains(&text)).take(FOUND_MAX))
+        let text = search_form(text);
+        crate::wire::fitting(self.bookings.values().filter(|it| search_form(&it.name).contains(&text)).take(FOUND_MAX))
     }
 
     /// An agent's seats go back to its quota.
@@ -142,6 +182,7 @@ impl Venue {
             self.put(seat, Slot { mark, ..self.slot(seat) }, by, now);
         }
         self.bookings.remove(number);
+        self.note(VenueChange::BookingCancelled(id));
         self.ended.insert(id, now.timestamp_millis());
         Ok(())
     }

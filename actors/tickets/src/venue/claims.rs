@@ -30,6 +30,7 @@ impl Venue {
         let most = declared.seats.len().max(declared.refunds.len());
         ensure(most <= TICKETS_MAX, Refusal::SeatCount(TICKETS_MAX as u32))?;
         for seat in declared.seats.iter().filter(|seat| self.slot(**seat).taker != mine) {
+            self.require_reports()?;
             self.programme.on_sale(seat.0, now)?;
             self.check_seat(*seat, |Slot { mark, taker }| match mark {
                 Some(Mark::Reserved(booking)) => taker.is_none() && declared.bookings.contains(&booking),

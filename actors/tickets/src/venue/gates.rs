@@ -1,6 +1,7 @@
 //! Admission at the server: tickets that come to another gate than their home, and what the gates have done alone.
 
 use super::Venue;
+use super::recovery::VenueChange;
 use crate::Now;
 use crate::admission::{self, Light, Scan, Usage, Verdict};
 use crate::code::Grant;
@@ -57,6 +58,7 @@ impl Venue {
             };
         }
         if verdict.light() == Light::Green && !usage.has(&scan) {
+            self.note(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: true });
             self.change_usage(grant, true, |usage| usage.add(scan));
         }
         verdict
@@ -97,6 +99,7 @@ impl Venue {
                 sold.map(|sold| sold.ticket.logged_name()).unwrap_or_default(),
             );
         }
+        self.note(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: false });
         self.change_usage(grant, false, |usage| usage.add(scan));
     }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use domain::ids::TillId;
 
+use super::recovery::VenueChange;
 use super::{Machine, Venue, who};
 use crate::Now;
 use crate::plan::{SEATS_MAX, SeatNo};
@@ -41,6 +42,9 @@ impl Venue {
         self.programme.on_sale(session, now)?;
         seats.iter().try_for_each(|seat| self.check_seat((session, *seat), |slot| slot == Slot::default()))?;
         if let Mark::Allotted(till) = mark {
+            if !self.is_redoing {
+                self.require_reports()?;
+            }
             ensure(self.allotted(*till).count() + seats.len() <= SEATS_MAX, Refusal::SeatCount(SEATS_MAX as u32))?;
             let version = self.next_version();
             self.machines.or_insert(*till, Machine::default).allotment = version;
@@ -48,12 +52,14 @@ impl Venue {
         seats
             .iter()
             .for_each(|seat| self.put((session, *seat), Slot { mark: Some(mark.clone()), taker: None }, by, now));
+        self.note(VenueChange::Marked { session, seats: seats.clone(), mark: Some(mark.clone()) });
         Ok(())
     }
 
     /// Frees those that are kept for somebody. An allotted one is free once its till has given it back (I-T2).
     pub fn unmark(&mut self, session: SessionId, seats: &BTreeSet<SeatNo>, by: &str, now: Now) {
         let version = self.next_version();
+        self.note(VenueChange::Marked { session, seats: seats.clone(), mark: None });
         for seat in seats.iter().map(|seat| (session, *seat)) {
             let slot = self.slot(seat);
             match &slot.mark {

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use chrono::{NaiveDateTime, TimeDelta};
+use chrono::{Datelike, NaiveDateTime, TimeDelta};
 use domain::validation::Mistake;
 use domain::{mistake, require};
 use runtime::clock::Clock;
 
+use super::recovery::VenueChange;
 use super::{Hall, Venue};
 use crate::Now;
 use crate::plan::{Design, HallId, SeatNo};
@@ -18,6 +19,8 @@ use crate::setup::{Setup, named};
 /// It travels to the tills in one answer. That is about 6,000 coming sessions.
 const PROGRAMME_BYTES_MAX: usize = 900 * 1024;
 const HALLS_MAX: usize = 100;
+/// A later session is a mistyped year.
+const YEARS_AHEAD_MAX: i32 = 5;
 /// Seats named in a refusal.
 const NAMED_MAX: usize = 10;
 
@@ -48,7 +51,7 @@ fn wall_time_after(end: Now, clock: &Clock) -> NaiveDateTime {
 impl Venue {
     pub fn put_setup(&mut self, setup: Setup, now: Now) -> Result<(), Mistake> {
         setup.check()?;
-        for session in self.sessions.values().filter(|session| session.is_on_sale(now)) {
+        for session in self.sessions.values().filter(|session| session.is_on_sale(now) && !session.scale.is_empty()) {
             require!(setup.show(&session.show).is_some(), "", "bad-in-use", name = session.show);
             require!(setup.prices.iter().any(|it| it.scale == session.scale), "", "bad-in-use", name = session.scale);
         }
@@ -72,6 +75,7 @@ impl Venue {
         }
         let setup = Arc::new(setup);
         check_size(&self.programme_of(&setup, now))?;
+        self.note(VenueChange::Setup(Box::new(Setup::clone(&setup))));
         *self.setup = setup;
         self.publish(now);
         Ok(())
@@ -99,6 +103,7 @@ impl Venue {
         for seat in Vec::from_iter(blocked.into_iter().map(|(seat, _)| *seat)) {
             self.put(seat, Slot::default(), "", now);
         }
+        self.note(VenueChange::Hall { id, design: Box::new(design.clone()) });
         let hall = Hall { design, version: crate::digest(&plan), plan: Arc::new(plan) };
         self.follow_names(&before, &hall);
         self.halls.insert(id, Arc::new(hall));
@@ -138,6 +143,7 @@ impl Venue {
         let (mut programme, first) = (Programme::clone(&self.programme), self.counters.session + 1);
         require!(starts.len() * 100 <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
         for (id, starts) in (first..).zip(starts) {
+            require!(starts.year() <= now.year() + YEARS_AHEAD_MAX, "", "bad-far-ahead", name = starts.date());
             let beginning = clock.instant_of(starts).map_err(|skipped| skipped.mistake(""))?;
             let ends = wall_time_after(beginning + TimeDelta::minutes(minutes.into()), clock);
             let time = starts.format("%Y-%m-%d %H:%M");
@@ -155,7 +161,9 @@ impl Venue {
         for (id, session) in planned {
             self.counters.session = id;
             self.sessions.insert(id, session);
+            self.note_session(id);
         }
+        self.seat_sold_tickets(first..=self.counters.session, now);
         self.publish(now);
         Ok(ids)
     }
@@ -165,6 +173,7 @@ impl Venue {
         let is_known = self.setup.prices.iter().any(|price| price.scale == scale);
         crate::refusal::ensure(is_known, Refusal::NoPrice(scale.clone()))?;
         self.sessions.get_mut(id).ok_or(Refusal::NoSession)?.scale = scale;
+        self.note_session(id);
         self.publish(now);
         Ok(())
     }
@@ -172,6 +181,7 @@ impl Venue {
     /// Its tickets admit nobody and are refunded in full.
     pub fn cancel_session(&mut self, id: SessionId, by: &str, now: Now) -> Result<(), Refusal> {
         self.sessions.get_mut(id).ok_or(Refusal::NoSession)?.is_cancelled = true;
+        self.note_session(id);
         self.publish(now);
         self.bookings_of(id).iter().try_for_each(|booking| self.cancel_booking(booking.id, by, now))
     }

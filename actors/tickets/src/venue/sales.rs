@@ -7,14 +7,14 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::texts::Words;
 
+use super::recovery::VenueChange;
 use super::{Venue, who};
 use crate::admission::{Bar, Scan};
-use crate::programme::Session;
 use crate::refusal::{Refusal, ensure};
 use crate::reports::Incident;
 use crate::seats::{Mark, Slot, Taker};
 use crate::ticket::{Issue, Ticket, TicketId};
-use crate::wire::Declared;
+use crate::wire::{Declared, Fact};
 use crate::{Now, code};
 
 const SCANS_SHOWN_MAX: usize = 3;
@@ -68,6 +68,15 @@ impl Venue {
         refunded: Vec<(TicketId, Money)>,
         now: Now,
     ) {
+        let has_new_sale = sold.iter().any(|(ticket, _)| !self.tickets.contains_key(&ticket.grant.id));
+        if has_new_sale
+            || refunded.iter().any(|(id, _)| self.tickets.get(id).is_some_and(|it| it.refunded_by.is_none()))
+        {
+            self.note(VenueChange::Reported {
+                till,
+                fact: Fact::Ended { claim, sold: sold.clone(), refunded: refunded.clone() },
+            });
+        }
         for (ticket, issue) in sold {
             if !self.tickets.contains_key(&ticket.grant.id) {
                 self.sell(till, claim, ticket, issue, now);
@@ -80,15 +89,14 @@ impl Venue {
 
     fn sell(&mut self, till: TillId, claim: Uuid, ticket: Ticket, issue: Issue, now: Now) {
         let (id, mut bar) = (ticket.grant.id, None);
-        // A server that was restored may have given the session's number to another one.
-        let is_same = |it: &Session| (it.hall, it.starts) == (ticket.grant.hall, ticket.starts);
-        let exists =
-            |(id, seat): &_| self.session(*id).is_ok_and(|(it, plan)| is_same(it) && plan.seat(*seat).is_some());
-        let place = ticket.place().filter(exists);
+        let place = self.seat_of(&ticket, now);
         if let Some(seat) = place {
             let slot = self.slot(seat);
             let is_its_own = slot.taker == Some(Taker::Claim(claim)) || slot.mark == Some(Mark::Allotted(till));
-            if !is_its_own {
+            // A restore has lost the claim, and may have brought back the reservation that this sale has ended.
+            let is_repeated = self.is_redoing || self.machines.get(&till).is_some_and(|machine| machine.is_awaited);
+            let is_expected = is_repeated && !matches!(slot.taker, Some(Taker::Ticket(_)));
+            if !is_its_own && !is_expected {
                 bar = (slot != Slot::default()).then_some(Bar::Conflict);
                 let incident = if bar.is_some() { Incident::SoldTwice } else { Incident::SoldLate };
                 self.log.incident(
@@ -118,7 +126,7 @@ impl Venue {
         if let Some(scan) = self.scans(id).first().filter(|_| !self.is_owed(&self.tickets[&id])).cloned() {
             self.log.incident(now, Incident::AdmittedRevoked, &scan.gate, ticket.logged_name());
         }
-        let seat = ticket.place().filter(|seat| self.slot(*seat).taker == Some(Taker::Ticket(id)));
+        let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(Taker::Ticket(id)));
         seat.into_iter().for_each(|seat| self.put(seat, Slot::default(), &who(till), now));
         let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
         self.log.refund(&ticket, &issue, certificate, (till, amount, now), seat);
@@ -200,6 +208,7 @@ impl Venue {
         let sold = self.tickets.get_mut(id).ok_or(Refusal::NoTicket)?;
         if sold.excused_by.replace(by.to_owned()).is_none() {
             self.log.incident(now, Incident::Excused, by, sold.ticket.logged_name());
+            self.note(VenueChange::TicketExcused { id, by: by.to_owned() });
         }
         Ok(())
     }
@@ -208,6 +217,7 @@ impl Venue {
     pub fn block_ticket(&mut self, id: TicketId, is_blocked: bool) -> Result<(), Refusal> {
         let sold = self.tickets.get_mut(id).ok_or(Refusal::NoTicket)?;
         sold.bar = sold.bar.filter(|bar| *bar != Bar::Blocked).or(is_blocked.then_some(Bar::Blocked));
+        self.note(VenueChange::TicketBlocked { id, is_blocked });
         self.tell_gates(id);
         Ok(())
     }

@@ -4,6 +4,7 @@ use domain::ids::TillId;
 use messages::codec::to_body;
 
 use super::bookings::Channel;
+use super::recovery::VenueChange;
 use super::{Machine, Venue};
 use crate::Now;
 use crate::code::PublicKey;
@@ -42,7 +43,7 @@ impl Venue {
         Ok((hall.version, seats.len(), part))
     }
 
-    fn recognise(&mut self, till: TillId, key: PublicKey, now: Now) {
+    pub(super) fn recognise(&mut self, till: TillId, key: PublicKey, now: Now) {
         let keys = self.machines.get(&till).map_or(&[][..], |machine| &machine.keys);
         if keys.last() == Some(&key) {
             return;
@@ -55,21 +56,30 @@ impl Venue {
         machine.recalled.extend(lost);
         machine.allotment = version;
         self.acknowledged.remove(&till);
+        self.note(VenueChange::MachineRecognised { till, key });
         self.publish(now);
+    }
+
+    pub(super) fn take_fact(&mut self, till: TillId, fact: Fact, now: Now) {
+        match fact {
+            Fact::Ended { claim, sold, refunded } => self.end(till, claim, sold, refunded, now),
+            Fact::Scanned(grant, scan) => self.scanned(grant, scan, now),
+        }
     }
 
     pub fn sync(&mut self, till: TillId, report: Report, now: Now) -> Result<News, Refusal> {
         self.recognise(till, report.key, now);
         for fact in report.facts {
-            match fact {
-                Fact::Ended { claim, sold, refunded } => self.end(till, claim, sold, refunded, now),
-                Fact::Scanned(grant, scan) => self.scanned(grant, scan, now),
-            }
+            self.take_fact(till, fact, now);
         }
         // A version from the future is that of a database which has since been replaced by a backup.
         let known = |version: u64| if version > self.counters.version { 0 } else { version };
         let (usages_from, allotment) = (known(report.usages), known(report.allotment));
         if !report.has_more {
+            // A till reports its sales again when it hears of a new run.
+            if report.run.map_or(self.informed.contains(&till), |run| run == self.run) {
+                self.stop_awaiting(till);
+            }
             let acknowledged = self.acknowledged.entry(till).or_default();
             *acknowledged = usages_from.max(*acknowledged);
             self.take_back(till, allotment, &report.busy, now);
@@ -81,6 +91,7 @@ impl Venue {
         if report.programme != programme.version {
             return Ok(News { programme: Some(programme.clone()), ..News::default() });
         }
+        self.informed.insert(till);
         let machine = &self.machines[&till];
         let changes = self.changes.range((till, usages_from + 1)..=(till, u64::MAX));
         let usages = fitting(changes.clone().map(|(_, id)| &self.usages[id]));

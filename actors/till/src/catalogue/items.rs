@@ -6,7 +6,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use domain::barcode::identity;
-use domain::item::search_form;
+use domain::item::word_form;
 use link::datasets::Change;
 use messages::codec::from_body;
 use messages::v1::catalogue::Item;
@@ -51,7 +51,7 @@ pub(super) async fn keep(transaction: &DatabaseTransaction, changes: Vec<Change>
         let id = old.as_ref().map_or(next_id, |old| old.id);
         next_id = next_id.max(id + 1);
         let (known_by, name) = match old.and_then(|old| old.item) {
-            Some(old) => (identities(&old), Some(search_form(&old.name))),
+            Some(old) => (identities(&old), Some(word_form(&old.name))),
             None => (BTreeSet::new(), None),
         };
         let to_be_known_by = identities(&item);
@@ -61,7 +61,7 @@ pub(super) async fn keep(transaction: &DatabaseTransaction, changes: Vec<Change>
         for (kind, value) in to_be_known_by.difference(&known_by) {
             writes.identities.push([value.as_str().into(), (*kind).into(), id.into()]);
         }
-        let words = search_form(&item.name);
+        let words = word_form(&item.name);
         if name.as_ref() != Some(&words) {
             if name.is_some() {
                 delete_words(transaction, id).await?;

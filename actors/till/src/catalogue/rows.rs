@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::OperatorNumber;
-use domain::item::search_form;
+use domain::item::word_form;
 use messages::codec::from_body;
 use messages::v1::catalogue::{BarcodeRule, Item, Operator};
 use sea_orm::{ConnectionTrait, DbErr, QueryResult};
@@ -100,7 +100,7 @@ impl Catalogue {
 
     /// Items whose names contain every word of `text`, whole or as a prefix. An exact match comes first.
     pub async fn by_name(&self, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
-        let wanted = search_form(text);
+        let wanted = word_form(text);
         let words = wanted.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
         let query = words.map(|word| format!("\"{word}\"*")).collect::<Vec<_>>().join(" ");
         if query.is_empty() {
@@ -111,7 +111,7 @@ impl Catalogue {
         let rows = self.reader().query_all_raw(statement(select, [query.into(), NAMES_LOOKED_AT.into()])).await?;
         let mut items = rows.iter().map(|row| body(row, 0)).collect::<Result<Vec<Item>, DbErr>>()?;
         items.sort_by_cached_key(|item| {
-            let name = search_form(&item.name);
+            let name = word_form(&item.name);
             (name != wanted, !name.starts_with(&wanted), name)
         });
         items.truncate(limit);

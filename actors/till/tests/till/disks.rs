@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use chrono::TimeDelta;
-use messages::v1::till::{TillCommand, TillError};
+use messages::v1::till::{Answer, Ask, TillCommand, TillError};
 use messages::v1::view::TillMode;
 use runtime::clock::Clock;
 use runtime::disk::{Disk, Space};
@@ -207,7 +207,11 @@ fn a_clock_that_was_ahead_is_trusted_again_by_an_administrator() {
             float: money("0.00"),
         };
         assert_eq!(counter.refused(open("8", "4321")).await, "clock_set_back");
-        counter.give(open("1", "1111")).await;
+        assert!(matches!(
+            counter.ask(open("1", "1111")).await,
+            Err(TillError::Asks(Ask::Clock { is_set_back: true, .. }))
+        ));
+        counter.give(TillCommand::Answer(Answer::ClockAccepted)).await;
         counter.give(sign_on("8", "4321")).await;
         assert_eq!(counter.sale(&[("1", "MILK")], "89.90").await.sequence, 2);
     });

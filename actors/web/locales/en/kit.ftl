@@ -75,6 +75,7 @@ refusal-os-1004 = Too many wrong passwords: wait { $wait } s and try again.
 refusal-os-1005 = This request came from another site and was not carried out. Open the page here and try again.
 refusal-os-1006 = { $name } has access only to these stores: { $stores }. This concerns other stores or the whole chain.
 refusal-os-1201 = Something failed here and was written to the log. Try again; if it stays, tell the operator.
+refusal-disk-full = The server's disk is full, so nothing can be stored. Make room on it, and try again. Tills go on selling.
 refusal-no-such-page = There is no such page here.
 
 ## Time
@@ -90,10 +91,13 @@ bad-control = it has a line break, a tab or another control character
 bad-length = it has more than { $max } characters
 bad-range = { $given } is not between { $min } and { $max }
 bad-count = { $given } are more than the { $max } allowed
+bad-period = it must be later than the beginning
+bad-year = the year must be between 2000 and 2999
 ## Second factor
 sign-in-trust = Certificate warning? Connect this device
 sign-in-second = I use an authenticator app
 sign-in-code = Code from the app
+sign-in-code-or-recovery = Code from the app, or a recovery code
 refusal-wrong-code = Enter your password and the current code from your authenticator app.
 ## The log of changes
 history = History of changes

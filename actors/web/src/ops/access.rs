@@ -157,7 +157,11 @@ pub(super) struct SignIn {
     token: String,
 }
 
-pub(super) async fn sign_in(request: HttpRequest, state: web::Data<OpsState>, form: web::Form<SignIn>) -> HttpResponse {
+pub(super) async fn sign_in(
+    request: HttpRequest,
+    state: web::Data<OpsState>,
+    form: crate::body::Form<SignIn>,
+) -> HttpResponse {
     if !state.token.is(&form.token) {
         tracing::warn!(from = ?request.peer_addr(), "operator's sign-in refused");
         return page::sign_in(&request, true);

@@ -21,6 +21,7 @@ use tokio_util::either::Either;
 
 use super::{Configure, Routes, STOPS_WITHIN_S, Serve};
 use crate::channel::{self, Channel, ChannelRules};
+use crate::client::TrustedProxies;
 use crate::{guard, headers, refusal};
 
 /// Connections of one thread: links, live pages, and machines. Two threads take more stores than the largest chain has.
@@ -52,10 +53,12 @@ pub(super) fn bind(serve: &Serve) -> io::Result<(SocketAddr, Server)> {
     for listener in listeners {
         let tls = tls.clone();
         let routes = serve.routes.clone();
+        let proxies = serve.proxies.clone();
         let stopping = server.graceful_shutdown_signal();
         server = server.listen("http", listener, move || {
             let tls = tls.clone();
             let routes = routes.clone();
+            let proxies = proxies.clone();
             let stopping = stopping.clone();
             let plain = if tls.is_some() { Channel::PlainToTlsPort } else { Channel::Plain };
             let http = HttpService::build()
@@ -70,8 +73,9 @@ pub(super) fn bind(serve: &Serve) -> io::Result<(SocketAddr, Server)> {
                 })
                 .finish(fn_factory(move || {
                     let routes = routes.clone();
+                    let proxies = proxies.clone();
                     async move {
-                        let router = Rc::new(Router { routes, rules, built: RefCell::default() });
+                        let router = Rc::new(Router { routes, rules, proxies, built: RefCell::default() });
                         router.application().await.map_err(drop)?;
                         Ok::<_, ()>(fn_service(move |request| router.clone().answer(request)))
                     }
@@ -127,6 +131,7 @@ type Application = RcService<Request, ServiceResponse, Error>;
 struct Router {
     routes: Routes,
     rules: ChannelRules,
+    proxies: TrustedProxies,
     built: RefCell<Option<Built>>,
 }
 
@@ -148,6 +153,7 @@ impl Router {
         }
         let rules = self.rules;
         let application = App::new()
+            .app_data(self.proxies.clone())
             .wrap(from_fn(guard::same_origin))
             .wrap(from_fn(refusal::in_language))
             .wrap(from_fn(move |request, next| channel::apply_rules(rules, request, next)))

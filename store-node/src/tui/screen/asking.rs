@@ -24,7 +24,7 @@ pub struct Asking {
 impl Asking {
     fn new(ask: Ask) -> Asking {
         let kind = match &ask {
-            Ask::Age { .. } | Ask::Item { .. } => None,
+            Ask::Clock { .. } | Ask::Age { .. } | Ask::Item { .. } => None,
             Ask::Mark { .. } => Some(FormKind::Mark),
             Ask::Price { .. } => Some(FormKind::Price),
             Ask::Quantity { unit, .. } => Some(FormKind::Quantity(*unit)),
@@ -55,7 +55,7 @@ impl Screen {
     }
 
     pub(in crate::tui) fn asks_yes_or_no(&self) -> bool {
-        self.asking.as_ref().is_some_and(|asking| matches!(asking.ask, Ask::Age { .. }))
+        self.asking.as_ref().is_some_and(|asking| matches!(asking.ask, Ask::Age { .. } | Ask::Clock { .. }))
     }
 
     pub(super) fn key_on_asking(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
@@ -73,14 +73,19 @@ impl Screen {
             };
         }
         let Some(form) = &mut asking.form else {
+            let is_age = matches!(asking.ask, Ask::Age { .. });
             // Enter is not a yes here: it may be the end of a scan.
             return match key.code {
-                KeyCode::Char('+' | 'y' | 'Y' | 'д' | 'Д') => {
-                    self.send_by_hand(TillCommand::Answer(Answer::OldEnough(true)))
-                }
-                KeyCode::Esc | KeyCode::Char('-' | 'n' | 'N' | 'н' | 'Н') => {
-                    self.send_by_hand(TillCommand::Answer(Answer::OldEnough(false)))
-                }
+                KeyCode::Char('+' | 'y' | 'Y' | 'д' | 'Д') => self.send_by_hand(TillCommand::Answer(if is_age {
+                    Answer::OldEnough(true)
+                } else {
+                    Answer::ClockAccepted
+                })),
+                KeyCode::Esc | KeyCode::Char('-' | 'n' | 'N' | 'н' | 'Н') => self.send_by_hand(if is_age {
+                    TillCommand::Answer(Answer::OldEnough(false))
+                } else {
+                    TillCommand::Decline
+                }),
                 _ => Some(Action::Bell),
             };
         };

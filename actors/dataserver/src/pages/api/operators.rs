@@ -1,11 +1,12 @@
 //! The REST API for till operators. PINs and card codes are write-only.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Json, Path, Query};
+use actix_web::web::{Path, Query};
 use domain::ids::{OperatorNumber, StoreId};
 use messages::v1::catalogue::{Operator, Role};
 use serde::Deserialize;
 use serde_json::{Value, json};
+use web::body::Json;
 use web::refusal::Refusal;
 
 use super::{Answer, Asked, NoQuery, english};

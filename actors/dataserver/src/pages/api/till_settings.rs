@@ -1,10 +1,11 @@
 //! The REST API for till settings, by section, for the chain or one store.
 
-use actix_web::HttpResponse;
-use actix_web::web::{Bytes, Path, Query};
+use actix_web::web::{Path, Payload, Query};
+use actix_web::{HttpRequest, HttpResponse};
 use domain::ids::StoreId;
 use serde::Deserialize;
 use serde_json::json;
+use web::body::{self, Format, JsonLimits};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
@@ -53,7 +54,16 @@ pub async fn show(page: Page<ViewCatalogue, Catalogue>, place: Path<Place>) -> A
     Ok(HttpResponse::Ok().json(value))
 }
 
-pub async fn put(page: Page<ChangeCatalogue, Catalogue>, place: Path<Place>, body: Bytes, _: NoQuery) -> Answer {
+pub async fn put(
+    page: Page<ChangeCatalogue, Catalogue>,
+    place: Path<Place>,
+    request: HttpRequest,
+    payload: Payload,
+    _: NoQuery,
+) -> Answer {
+    const BYTES_MAX: usize = 256 * 1024;
+    let body = body::read(&request, payload.into_inner(), BYTES_MAX, Format::Json(JsonLimits::USUAL)).await;
+    let body = body.map_err(|error| Refusal::too_large(error.refusal().text()).as_json())?;
     let json = sheets::text::decode(&body[..]).map_err(|error| Refusal::bad_request(format!("{error}.")).as_json())?;
     let put = PutTillSettings { key: key(&place)?, json };
     published(&page, RowEdit::PutSettings(put)).await

@@ -85,8 +85,8 @@ impl Given {
         let wait = match compared {
             Some(compared) if compared == generation => tonight(&clock),
             Some(_) => Duration::ZERO,
-            // A store has few tills, and this one may have been away while the store's rows were repaired.
-            None if generation > 0 && settings.me.role == PeerRole::Store => Duration::ZERO,
+            // It may have been away while the rows here were repaired or restored.
+            None if generation > 0 => Duration::ZERO,
             None => rand::rng().random_range(Duration::ZERO..=settings.compare_within),
         };
         Given {

@@ -355,7 +355,7 @@ impl Root {
         if !own.any(|own| own == account || pending_of(own) == Some(account)) {
             return Err(DeskError::NoWallet);
         }
-        if (customer.blocked || customer.closed) && !also_blocked {
+        if (customer.blocked || customer.closed) && !also_blocked && !self.is_redoing {
             return Err(DeskError::Blocked);
         }
         self.open_wallet(account);

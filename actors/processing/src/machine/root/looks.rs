@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use domain::item::search_form;
 use domain::ledger::transfer::{Day, Slice};
 use domain::ledger::{AccountId, AccountKind, NO_TIMEOUT, TransferId};
 use domain::tender::Wallet;
@@ -167,8 +168,8 @@ impl Root {
 
     /// Scan up to `scan_max` customers from `from` for names containing `text`. Also returns where to continue.
     pub fn named(&self, text: &str, from: u64, scan_max: usize, max: usize) -> (Vec<Customer>, Option<u64>) {
-        let text = text.to_lowercase();
-        self.scan(from, scan_max, max, |customer| customer.name.to_lowercase().contains(&text))
+        let text = search_form(text);
+        self.scan(from, scan_max, max, |customer| search_form(&customer.name).contains(&text))
     }
 
     fn scan(

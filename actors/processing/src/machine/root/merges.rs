@@ -161,7 +161,7 @@ impl Root {
         number
     }
 
-    fn put_merge(&mut self, number: u64, merge: Merge) {
+    pub(super) fn put_merge(&mut self, number: u64, merge: Merge) {
         self.book.put(space::MERGE, &number.to_be_bytes(), &merge);
         self.merges.insert(number, merge);
     }
@@ -397,7 +397,7 @@ impl Root {
     }
 
     /// A customer and all those merged into it. They share debts and the rights held at stores.
-    pub(super) fn one_person(&self, owner: u64) -> Vec<u64> {
+    pub(crate) fn one_person(&self, owner: u64) -> Vec<u64> {
         let mut owners = vec![owner];
         let mut at = 0;
         while let Some(owner) = owners.get(at) {

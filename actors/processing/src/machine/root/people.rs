@@ -46,6 +46,10 @@ pub enum PeopleError {
     TooLate,
     #[error("the root was restored and waits for stores to report: try again later")]
     Recovering,
+    #[error("customer {0} still has or owes money: settle that first")]
+    Unsettled(u64),
+    #[error("the personal data of customer {0} was erased")]
+    Erased(u64),
 }
 
 impl Root {
@@ -93,6 +97,9 @@ impl Root {
         let mut customer = self.people.get(owner).ok_or(PeopleError::Unknown(owner))?.clone();
         if customer.forward.is_some() {
             return Err(PeopleError::Merged(owner));
+        }
+        if customer.erased {
+            return Err(PeopleError::Erased(owner));
         }
         change(&mut customer);
         customer.owner = owner;

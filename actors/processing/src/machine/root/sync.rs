@@ -373,7 +373,7 @@ impl Root {
     }
 
     /// Void a hold whose lost capture is being replayed as a standalone movement.
-    fn end_hold(&mut self, hold: TransferId, now: Now) {
+    pub(super) fn end_hold(&mut self, hold: TransferId, now: Now) {
         if self.book.ledger.hold(hold).is_some() {
             let id = crate::machine::derived(now, &[b"captured", &hold.0.to_le_bytes()]).line(1);
             self.post(void(id, TransferCode::Void, hold), now);

@@ -9,6 +9,8 @@ use actix_web::web::Payload;
 use actix_web::{HttpRequest, HttpResponse};
 use domain::ids::OperatorNumber;
 use domain::ledger::{AccountId, OperationId};
+use domain::word::word_of;
+use migrations::trail::Action;
 use serde_json::json;
 use web::page::Page;
 use web::rights::UseAccounts;
@@ -22,6 +24,8 @@ use crate::machine::Now;
 use crate::machine::customer::{CardState, Customer};
 use crate::machine::root::{Asked, Done, Root};
 use crate::pages::Accounts;
+use crate::pages::log::masked;
+use crate::recovery::{AREA, DeskChange};
 
 /// How long a caller waits for stores to return what was recalled.
 const WAITS: Duration = Duration::from_millis(1_500);
@@ -64,8 +68,8 @@ struct Wish {
     notation: Notation,
 }
 
-/// One attempt. `again`: the rest was already recalled.
-fn carry(root: &mut Root, wish: &Wish, again: bool, now: Now) -> Result<Done, ApiError> {
+/// One attempt. `again`: the rest was already recalled. With a new operation it returns what the trail gets.
+fn carry(root: &mut Root, wish: &Wish, again: bool, now: Now) -> Result<(Done, Option<Action>), ApiError> {
     let Wish { operation, by, same, plan, notation } = wish;
     let found = plan.of.iter().map(|of| resolve(root, *notation, of)).collect::<Result<Vec<_>, _>>()?;
     let accounts: Vec<AccountId> = found.iter().map(|(account, ..)| *account).collect();
@@ -76,7 +80,7 @@ fn carry(root: &mut Root, wish: &Wish, again: bool, now: Now) -> Result<Done, Ap
     }
     let asked = Asked { operation: *operation, by: by.clone(), reference: *same, what: (plan.what)(&accounts) };
     if let Some(answered) = root.answered(&asked, now) {
-        return Ok(answered?);
+        return Ok((answered?, None));
     }
     found.iter().try_for_each(usable)?;
     if let (Some(amount), Some(payer)) = (plan.pays, found.first()) {
@@ -95,7 +99,11 @@ fn carry(root: &mut Root, wish: &Wish, again: bool, now: Now) -> Result<Done, Ap
     }
     let done = root.ask(&asked, now)?;
     root.mark_time(now);
-    Ok(done)
+    let customers = found.iter().map(|(_, customer, number)| format!("{} {}", customer.owner, masked(number)));
+    let amount = if let Done::Posted { amount, .. } = done { decimal(amount) } else { String::new() };
+    let action = Action::new(AREA, word_of(&asked.what), &Vec::from_iter(customers).join(" → ")).by(&by.0);
+    let action = action.with_details(&format!("amount: {amount}; operation: {}", operation_text(*operation)));
+    Ok((done, Some(action.redone_by(DeskChange::Asked(asked).redo()))))
 }
 
 /// The idempotency key is checked before the body is read.
@@ -108,7 +116,7 @@ pub async fn post<B: Body>(shop: Page<UseAccounts, Accounts>, request: HttpReque
     let ids = [operation].into_iter().chain(wish.plan.hold).map(|operation| operation.line(1)).collect::<Vec<_>>();
     let until = Instant::now() + WAITS;
     let mut again = false;
-    let done = loop {
+    let (done, action) = loop {
         let blocks = shop.root.blocks()?;
         let mut news = blocks.ear();
         let wish = wish.clone();
@@ -124,6 +132,9 @@ pub async fn post<B: Body>(shop: Page<UseAccounts, Accounts>, request: HttpReque
         again = true;
         tokio::time::timeout(LOOKS_EVERY, news.heard()).await.ok();
     };
+    if let Some(action) = action {
+        shop.trail.note(action);
+    }
     let (Done::Posted { operation, .. } | Done::Waits { operation }) = done;
     let amount = if let Done::Posted { amount, .. } = done { amount } else { 0 };
     let answer = json!({ "operation": operation_text(operation), "amount": decimal(amount) });

@@ -1,9 +1,10 @@
 //! The pages of one scale: its state, commands and goods.
 
 use actix_web::HttpResponse;
-use actix_web::web::{Form, Path, Query};
+use actix_web::web::{Path, Query};
 use runtime::node::ChildRef;
 use serde::Deserialize;
+use web::body::Form;
 use web::forms::{self, Filled, button};
 use web::page::Page;
 use web::refusal::Refusal;

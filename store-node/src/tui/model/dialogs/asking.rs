@@ -19,6 +19,17 @@ pub(super) fn asking(asking: &Asking, view: &TillView, texts: &Texts) -> Dialog 
             let title = texts.say_with("asks-age-title", [("years", u32::from(*years).into())]);
             (title, vec![DialogRow::Text(name.clone()), DialogRow::Blank, DialogRow::Text(question)], "foot-age")
         }
+        Ask::Clock { till, other, is_set_back } => {
+            let line = |key, time: &str| DialogRow::Text(texts.say_with(key, [("time", time.to_owned().into())]));
+            let rows = vec![
+                line("asks-clock-till", till),
+                line(if *is_set_back { "asks-clock-last" } else { "asks-clock-store" }, other),
+                DialogRow::Blank,
+                DialogRow::Text(texts.say("asks-clock-harm")),
+                DialogRow::Text(texts.say("asks-clock")),
+            ];
+            (texts.say("asks-clock-title"), rows, "foot-age")
+        }
         Ask::Mark { name } => of_item("asks-mark-title", name, texts.say("asks-mark")),
         Ask::Price { name, from, to } => {
             let range = [("from", texts.money(*from).into()), ("to", texts.money(*to).into())];

@@ -1,0 +1,110 @@
+//! Users and tokens after a restore. Whatever was changed or removed after the backup stays so.
+//!
+//! Users and tokens that the backup lacks do not come back, because a restore may be the answer to a break-in.
+
+use migrations::database::Database;
+use migrations::trail::Redo;
+use migrations::{node_settings, rows, run};
+use program::feature::Host;
+use program::recovery::RedoOutcome;
+use sea_orm::{ConnectionTrait, DbErr};
+use serde::{Deserialize, Serialize};
+
+use crate::people::{self, Account};
+use crate::second_factor;
+
+const REDO: &str = "access";
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum AccessChange {
+    /// `None` if the user was removed.
+    User {
+        name: String,
+        credentials: Option<Credentials>,
+    },
+    TokenRevoked {
+        hash: Vec<u8>,
+    },
+    SecondFactorRequired(bool),
+}
+
+#[derive(Serialize, Deserialize)]
+struct Credentials {
+    role: String,
+    password_hash: String,
+    enabled: bool,
+    stores: Option<String>,
+    rights: Option<String>,
+    second_factor: Option<Vec<u8>>,
+    recovery_hashes: Vec<String>,
+}
+
+/// Makes a restore put the user back as they are now.
+pub(crate) async fn of_user(db: &impl ConnectionTrait, name: &str) -> Result<Redo, DbErr> {
+    let second_factor = second_factor::secret_of(db, name).await?;
+    let recovery_hashes = second_factor::recovery_hashes(db, name).await?;
+    let credentials =
+        people::find(db, name).await?.map(|Account { role, password_hash, enabled, stores, rights, .. }| Credentials {
+            role,
+            password_hash,
+            enabled,
+            stores,
+            rights,
+            second_factor,
+            recovery_hashes,
+        });
+    Ok(Redo::of_record(REDO, &format!("user {name}"), &AccessChange::User { name: name.to_owned(), credentials }))
+}
+
+/// Makes a restore revoke the token that has this name now, if there is one.
+pub(crate) async fn of_token(db: &impl ConnectionTrait, name: &str) -> Result<Option<Redo>, DbErr> {
+    let hash = rows(db, "SELECT hash FROM api_token WHERE name = $1", [name.into()]).await?.pop();
+    Ok(hash.map(|hash| Redo::step(REDO, &AccessChange::TokenRevoked { hash })))
+}
+
+pub(crate) fn of_requirement(is_required: bool) -> Redo {
+    Redo::of_record(REDO, second_factor::REQUIRED, &AccessChange::SecondFactorRequired(is_required))
+}
+
+pub(crate) fn take_part(host: &Host) {
+    let writer = host.database.writer.clone();
+    host.restore_steps.prepare(REDO, async move || {
+        // Nobody knows which sessions have been ended since, and a store gets the head office's users afresh.
+        for table in ["session", "office_user"] {
+            run(&writer, &format!("DELETE FROM {table}"), []).await?;
+        }
+        Ok(())
+    });
+    let database = host.database.clone();
+    host.restore_steps.redo(REDO, async move |change| Ok(redo(&database, change).await?));
+}
+
+async fn redo(database: &Database, change: AccessChange) -> Result<RedoOutcome, DbErr> {
+    let transaction = database.begin().await?;
+    match change {
+        AccessChange::User { name, credentials: None } => people::store(&transaction, &name, None).await?,
+        AccessChange::User { name, credentials: Some(credentials) } => {
+            if people::find(&transaction, &name).await?.is_none() {
+                return Ok(RedoOutcome::Lost);
+            }
+            let Credentials { role, password_hash, enabled, stores, rights, .. } = credentials;
+            people::store(
+                &transaction,
+                &name,
+                Some(Account { name: name.clone(), role, password_hash, enabled, stores, rights }),
+            )
+            .await?;
+            second_factor::store(&transaction, &name, credentials.second_factor.map(|secret| (secret, 0))).await?;
+            second_factor::store_recovery_hashes(&transaction, &name, credentials.recovery_hashes).await?;
+        }
+        AccessChange::TokenRevoked { hash } => {
+            run(&transaction, "DELETE FROM api_token WHERE hash = $1", [hash.into()]).await?;
+        }
+        AccessChange::SecondFactorRequired(is_required) => {
+            node_settings::write(&transaction, second_factor::REQUIRED, &is_required).await?;
+        }
+    }
+    transaction.commit().await?;
+    Ok(RedoOutcome::Done)
+}

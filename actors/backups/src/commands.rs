@@ -1,0 +1,117 @@
+//! What `backup`, `backup verify` and `restore` do in both programs. Each returns a report for the operator.
+
+use std::path::{Path, PathBuf};
+
+use chrono::DateTime;
+use clap::Args;
+use migrations::database::Location;
+use web::texts::{Language, Words};
+
+use crate::copying::{self, Postgres, dump_file};
+use crate::machine::{HEAD_OFFICE, Machine, NodeData, NodeKind};
+pub use crate::restoring::WholeTill;
+use crate::restoring::{self, Salvaged};
+use crate::{TEXTS, manifest, pages};
+
+#[derive(Debug, Args)]
+pub struct BackupArgs {
+    /// A new folder. It will contain keys: protect it like the data itself. Or the word "verify".
+    pub to: PathBuf,
+    /// After "verify": the backup to check.
+    pub backup: Option<PathBuf>,
+    /// Include a database on PostgreSQL, with the program pg_dump.
+    #[arg(long)]
+    pub pg_dump: bool,
+}
+
+impl BackupArgs {
+    /// `machine` is not called for `verify`, which needs no settings.
+    pub async fn run(self, machine: impl FnOnce() -> anyhow::Result<Machine>) -> anyhow::Result<String> {
+        match (self.to == Path::new("verify"), &self.backup) {
+            (true, Some(backup)) => verify(backup).await,
+            (true, None) => {
+                anyhow::bail!("name the backup to verify. To make one in a folder of this name, write ./verify")
+            }
+            (false, Some(_)) => anyhow::bail!("write `backup FOLDER` or `backup verify FOLDER`"),
+            (false, None) => {
+                let postgres = if self.pg_dump { Postgres::Dumped } else { Postgres::LeftOut };
+                back_up(&machine()?, &self.to, postgres).await
+            }
+        }
+    }
+}
+
+fn time(at_ms: i64) -> String {
+    DateTime::from_timestamp_millis(at_ms).unwrap_or_default().format("%Y-%m-%d %H:%M:%S UTC").to_string()
+}
+
+async fn back_up(machine: &Machine, to: &Path, postgres: Postgres) -> anyhow::Result<String> {
+    let files = copying::back_up(machine, to, postgres).await?.files.len();
+    let mut report = format!("copied {files} files from {} to {}\n", machine.data.display(), to.display());
+    for database in machine.nodes.iter().filter_map(NodeData::location) {
+        if matches!(database, Location::Postgres(_)) && postgres == Postgres::LeftOut {
+            report += &format!(
+                "its database {database} is not included: copy it with pg_dump --format=custom, or add --pg-dump\n"
+            );
+        }
+    }
+    Ok(report)
+}
+
+async fn verify(backup: &Path) -> anyhow::Result<String> {
+    let verified = manifest::verify(backup).await?;
+    let about = match &verified.label {
+        Some(label) => format!("of \"{}\" from {}", label.names(), time(label.at_ms)),
+        None => "of an earlier release, which wrote no hashes; sizes and databases were checked".to_owned(),
+    };
+    Ok(format!("{} is whole: {} files {about}\n", backup.display(), verified.files.len()))
+}
+
+/// The caller has claimed the machine's databases.
+pub async fn restore(machine: &Machine, from: &Path, whole_till: WholeTill) -> anyhow::Result<String> {
+    let restored = restoring::restore(machine, from, whole_till).await?;
+    let mut lines = vec![format!("restored {} from {}", machine.data.display(), from.display())];
+    lines.extend(restored.replaced_folder.map(|folder| format!("the replaced files are in {}", folder.display())));
+    lines.push(format!("the backup is from {}", time(restored.backup_ms)));
+    let has_till = machine.nodes.iter().any(|node| node.kind == NodeKind::Till);
+    match restored.spared_till {
+        Some(till) => lines.push(format!("till {till} is whole and was left as it is: its newer receipts come back")),
+        None if has_till && machine.name() == HEAD_OFFICE => lines.push("WARNING: what this machine's till sold after the backup is lost, and those receipt numbers will be used again".to_owned()),
+        None => {}
+    }
+    for (node, salvaged) in &restored.servers {
+        lines.extend(losses(&node.name, salvaged));
+        if let Some(database @ Location::Postgres(_)) = node.location() {
+            let dump = from.join(dump_file(node));
+            let source = if dump.exists() { dump.display().to_string() } else { "your own dump or archive".to_owned() };
+            let then = if node.name == HEAD_OFFICE { ", then run `hq-node accounts restored`" } else { "" };
+            lines.push(format!(
+                "NOT DONE YET: before the start, restore the database {database} from {source} as BACKUPS.md says{then}"
+            ));
+        }
+    }
+    if !restored.servers.is_empty() {
+        lines.push("after the start, the page Backups has the whole list of what must be entered again".to_owned());
+    }
+    Ok(lines.join("\n") + "\n")
+}
+
+fn losses(node: &str, salvaged: &Salvaged) -> Vec<String> {
+    let Salvaged { is_complete, lost, lost_count, redone_count } = salvaged;
+    let words = Words::new(&TEXTS, Language::En);
+    let mut lines = Vec::new();
+    if !is_complete {
+        lines.push(format!("{node}: the replaced data does not tell all that was done after the backup; other servers tell what they know once they link"));
+    }
+    if *is_complete || lost_count + redone_count > 0 {
+        lines.push(format!(
+            "{node}: of the later actions, {redone_count} will be done again at the start, and {lost_count} are lost"
+        ));
+    }
+    for action in lost {
+        let parts = [time(action.at_ms), pages::who(action), pages::what(&words, action), action.details.clone()];
+        lines.push(format!("  {}", parts.join("  ").trim_end()));
+    }
+    lines.extend((*lost_count > lost.len()).then(|| format!("  and {} more", lost_count - lost.len())));
+    lines
+}

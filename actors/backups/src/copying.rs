@@ -1,0 +1,220 @@
+//! Makes a backup of a machine while its nodes run.
+
+use std::fs::{self, DirBuilder, File};
+use std::io::{self, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use migrations::backup::{BEFORE_UPGRADE, copy_database};
+use migrations::database::Location;
+use program::recovery::RESTORED_FILE;
+use tokio::task::spawn_blocking;
+
+use crate::machine::{Machine, NodeData, SETTINGS_FOLDER};
+use crate::manifest::{self, HASHES_FILE, LABEL_FILE, LIST_FILE, Label, Verified, is_database, sha256};
+use crate::restoring::REPLACED;
+use crate::schedule::DEFAULT_FOLDER;
+
+/// Daily reports of 5,000 stores keep two million files.
+const FILES_MAX: usize = 3_000_000;
+const DUMP_WITHIN: Duration = Duration::from_secs(6 * 3_600);
+
+/// What becomes of a database on PostgreSQL.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Postgres {
+    Dumped,
+    LeftOut,
+}
+
+/// Whether a backup skips this file: it is run-time state, can be made again, or was replaced by a restore.
+/// `node.state` and `.seen` are how a node notices a restore.
+fn is_left_out(name: &str) -> bool {
+    let ends = [".sqlite-wal", ".sqlite-shm", ".lock", ".seen", ".new", ".log", ".log.1", BEFORE_UPGRADE];
+    ends.iter().any(|end| name.ends_with(end))
+        || ["node.state", "ballast", "training", "exchange-spool", "lost+found", RESTORED_FILE].contains(&name)
+}
+
+/// Whether this entry of a data folder has other states of it. A backup skips it, and a restore leaves it in place.
+pub(crate) fn holds_copies(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let is_replaced = name.strip_prefix(REPLACED).is_some_and(|number| number.parse::<u32>().is_ok());
+    is_replaced || (name == DEFAULT_FOLDER && !path.join(link::trust::FOLDER).exists()) || path.join(LIST_FILE).exists()
+}
+
+/// The relative paths of the files to back up.
+pub(crate) fn files(data: &Path) -> anyhow::Result<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    let mut folders = vec![PathBuf::new()];
+    while let Some(inner) = folders.pop() {
+        let outer = data.join(&inner);
+        for entry in fs::read_dir(&outer).with_context(|| format!("{} cannot be read", outer.display()))? {
+            let entry = entry?;
+            let path = entry.path();
+            if is_left_out(&entry.file_name().to_string_lossy()) {
+                continue;
+            }
+            if path.is_file() {
+                found.push(inner.join(entry.file_name()));
+            } else if path.is_dir() && !holds_copies(&path) {
+                folders.push(inner.join(entry.file_name()));
+            }
+            ensure!(found.len() + folders.len() <= FILES_MAX, "{} has more than {FILES_MAX} files", data.display());
+        }
+    }
+    found.sort();
+    Ok(found)
+}
+
+pub(crate) fn make_private_folder(folder: &Path) -> anyhow::Result<()> {
+    let made = DirBuilder::new().recursive(true).mode(0o700).create(folder);
+    made.with_context(|| format!("the folder {} cannot be made", folder.display()))
+}
+
+pub(crate) fn create_private(file: &Path) -> anyhow::Result<File> {
+    make_private_folder(file.parent().unwrap_or(file))?;
+    let created = File::options().write(true).create(true).truncate(true).mode(0o600).open(file);
+    created.with_context(|| format!("{} cannot be written", file.display()))
+}
+
+/// Returns false if `from` does not exist: a running node removes files of its own.
+pub(crate) fn copy_privately(from: &Path, to: &Path) -> anyhow::Result<bool> {
+    let mut source = match File::open(from) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
+        opened => opened.with_context(|| format!("{} cannot be read", from.display()))?,
+    };
+    io::copy(&mut source, &mut create_private(to)?).with_context(|| format!("{} cannot be written", to.display()))?;
+    Ok(true)
+}
+
+/// Makes these files of `folder` survive a power cut. After all are written that costs far less than after each.
+pub(crate) fn sync_files(folder: &Path, files: &[PathBuf]) -> io::Result<()> {
+    let with_folders = std::collections::BTreeSet::from_iter(files.iter().flat_map(|file| file.ancestors()));
+    with_folders.into_iter().try_for_each(|path| File::open(folder.join(path))?.sync_all())
+}
+
+/// Where a backup has the dump of a server's database. A restore does not copy it.
+pub(crate) fn dump_file(node: &NodeData) -> PathBuf {
+    PathBuf::from(node.file.file_name().unwrap_or_default()).with_extension("pg_dump")
+}
+
+/// Copies the machine's data into a new or empty folder, and verifies the copy.
+pub(crate) async fn back_up(machine: &Machine, to: &Path, postgres: Postgres) -> anyhow::Result<Verified> {
+    let is_in_use = fs::read_dir(to).is_ok_and(|mut entries| entries.next().is_some());
+    ensure!(!is_in_use, "{} is not empty: choose another folder", to.display());
+    let at_ms = crate::now_ms();
+    let data = machine.data.clone();
+    let files = spawn_blocking(move || files(&data)).await??;
+    let has_data = |node: &&NodeData| match node.location() {
+        Some(Location::Postgres(_)) => machine.data.join(node.folder()).join(link::trust::FOLDER).is_dir(),
+        _ => files.contains(&node.file),
+    };
+    let nodes = Vec::from_iter(machine.nodes.iter().filter(has_data));
+    ensure!(
+        !nodes.is_empty(),
+        "{} has no data of \"{}\": name its settings with --config",
+        machine.data.display(),
+        machine.name()
+    );
+    make_private_folder(to)?;
+    // A memory stick's file system has no modes to set.
+    fs::set_permissions(to, fs::Permissions::from_mode(0o700)).ok();
+
+    let mut extras = Vec::new();
+    for node in nodes.iter().filter(|_| postgres == Postgres::Dumped) {
+        if let Some(Location::Postgres(url)) = node.location() {
+            dump(url, &to.join(dump_file(node))).await?;
+            extras.push(dump_file(node));
+        }
+    }
+    let (mut databases, others): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| is_database(file));
+    // BA-4.
+    databases.sort_by_key(|file| !nodes.iter().any(|node| node.file == *file && node.location().is_some()));
+    for file in &databases {
+        let from = machine.data.join(file);
+        snapshot(&from, &to.join(file)).await.with_context(|| format!("{} cannot be copied", from.display()))?;
+    }
+    for settings in &machine.settings_files {
+        let copy = Path::new(SETTINGS_FOLDER).join(settings.name);
+        if copy_privately(&settings.path, &to.join(&copy))? {
+            extras.push(copy);
+        }
+    }
+
+    let nodes = nodes.iter().map(|node| (node.name.clone(), node.folder().to_owned())).collect();
+    let label = Label { nodes, at_ms, bytes: 0, software: link::requests::SOFTWARE.to_owned() };
+    let mut draft = Draft { folder: to.to_owned(), label, listed: databases, extras };
+    let data = machine.data.clone();
+    let finish = move || {
+        for file in others {
+            if copy_privately(&data.join(&file), &draft.folder.join(&file))? {
+                draft.listed.push(file);
+            }
+        }
+        draft.finish()
+    };
+    spawn_blocking(finish).await??;
+    manifest::verify(to).await
+}
+
+async fn snapshot(from: &Path, to: &Path) -> anyhow::Result<()> {
+    make_private_folder(to.parent().unwrap_or(to))?;
+    let database = manifest::open_to_read(&Location::File(from.to_owned())).await?;
+    copy_database(&database, to).await?;
+    Ok(database.close().await?)
+}
+
+async fn dump(url: &str, to: &Path) -> anyhow::Result<()> {
+    let mut command = tokio::process::Command::new("pg_dump");
+    let mut address = url.to_owned();
+    // Every user of the machine can read a command line.
+    if let Some((login, place)) = url.rsplit_once('@')
+        && let Some((user, password)) = login.split_once("://").and_then(|(_, login)| login.split_once(':'))
+    {
+        command.env("PGPASSWORD", &*percent_encoding::percent_decode_str(password).decode_utf8_lossy());
+        address = format!("postgres://{user}@{place}");
+    }
+    command.args(["--format=custom", "--no-password", "--dbname", &address]);
+    command.stdin(Stdio::null()).stdout(create_private(to)?).stderr(Stdio::piped()).kill_on_drop(true);
+    let running = command.spawn().context("pg_dump cannot be run: install the client programs of PostgreSQL")?;
+    let ended =
+        tokio::time::timeout(DUMP_WITHIN, running.wait_with_output()).await.context("pg_dump does not end")??;
+    ensure!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr).trim());
+    Ok(())
+}
+
+/// A backup that has its files and lacks its manifest.
+struct Draft {
+    folder: PathBuf,
+    label: Label,
+    /// What a restore copies into the data folder.
+    listed: Vec<PathBuf>,
+    extras: Vec<PathBuf>,
+}
+
+impl Draft {
+    fn finish(self) -> anyhow::Result<()> {
+        let Draft { folder, mut label, listed, extras } = self;
+        let size = |file: &PathBuf| fs::metadata(folder.join(file)).map(|found| found.len());
+        let write =
+            |name: &str, text: &str| anyhow::Ok(create_private(&folder.join(name))?.write_all(text.as_bytes())?);
+        let lines = listed.iter().map(|file| Ok(format!("{} {}\n", size(file)?, file.display())));
+        let unfinished_list = format!("{LIST_FILE}.new");
+        write(&unfinished_list, &lines.collect::<io::Result<String>>()?)?;
+
+        let mut all = [listed, extras].concat();
+        label.bytes = all.iter().map(size).sum::<io::Result<u64>>()?;
+        write(LABEL_FILE, &serde_json::to_string_pretty(&label)?)?;
+        all.push(LABEL_FILE.into());
+        let hashes = all.iter().map(|file| Ok(format!("{}  {}\n", sha256(&folder.join(file))?, file.display())));
+        let of_list = format!("{}  {LIST_FILE}\n", sha256(&folder.join(&unfinished_list))?);
+        write(HASHES_FILE, &(hashes.collect::<io::Result<String>>()? + &of_list))?;
+
+        all.extend([HASHES_FILE, &unfinished_list].map(PathBuf::from));
+        sync_files(&folder, &all)?;
+        fs::rename(folder.join(&unfinished_list), folder.join(LIST_FILE))?;
+        Ok(File::open(&folder)?.sync_all()?)
+    }
+}

@@ -1,0 +1,115 @@
+//! Backups of a machine, and what a server does after one of them was restored.
+//!
+//! Links deliver documents again. Everything else that people do is in the server's [trail](migrations::trail), which
+//! outlives a restore in the replaced database and, sealed, at other servers.
+//!
+//! Invariants:
+//! - BA-1 A damaged or foreign backup is refused before anything is moved.
+//! - BA-2 An action that a copy of the trail has and the database lacks is redone or listed, never dropped.
+//! - BA-3 A server can neither read nor forge the trail that it keeps for another.
+//! - BA-4 A backup whose trail has an action also has its effect, because databases with a trail are copied first.
+//!
+//! Must never: know what an action means, or be needed for selling.
+
+mod batches;
+pub mod commands;
+mod copying;
+mod keeping;
+mod losses;
+pub mod machine;
+mod manifest;
+mod pages;
+mod recovering;
+mod restoring;
+pub mod schedule;
+
+use std::sync::{Arc, LazyLock};
+
+use link::requests::Question;
+use link::revocations;
+use migrations::counters;
+use program::feature::{Grown, Host};
+use program::recovery::{Recovery, RedoOutcome};
+use runtime::clock::Clock;
+use runtime::reference::ActorRef;
+use runtime::spec::{ChildSpec, Strategy};
+use web::texts::Texts;
+
+use crate::batches::OwnTrail;
+use crate::machine::{Machine, RunningServer};
+use crate::recovering::Recovering;
+use crate::schedule::Scheduler;
+
+static TEXTS: LazyLock<Texts> = web::locales!("backups.ftl");
+
+pub const RECOVERY: Recovery = Recovery {
+    area: "backups",
+    comes_back: &["revoked-nodes"],
+    jumps: &[],
+    loses: &["invitations", "backup-schedule"],
+    own_routes: &[pages::PATH, "/api/v1/backups"],
+};
+
+/// What a server gives the feature.
+pub struct Ports {
+    /// It is [`machine::HEAD_OFFICE`], or the code of the store.
+    pub name: String,
+    /// At a store.
+    pub above: Option<ActorRef<Question>>,
+    /// Of a head office's several processes, one at a time makes backups and redoes actions.
+    pub is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>,
+}
+
+/// Backups go by the machine's clock, even where a script sets that of the shop.
+fn now_ms() -> i64 {
+    Clock::system().now_ms()
+}
+
+/// It must be the last feature before the links, so that revocations are in force again before anybody connects.
+///
+/// | path | what it is | while it is down |
+/// | --- | --- | --- |
+/// | `backups/recovery` | redoes what a restore has undone, and seals new actions | both wait |
+/// | `backups/offer`, `backups/keep` | at a store: exchange trails with the head office | a lost disk loses more |
+/// | `backups/prune` | deletes actions after 35 days | they stay longer |
+/// | `backups/schedule` | makes, checks and rotates backups | none are made |
+pub fn grow(host: &mut Host, ports: Ports) -> Grown {
+    let writer = host.database.writer.clone();
+    host.restore_steps.redo(counters::REDO, async move |taken| {
+        counters::take_again(&writer, taken).await?;
+        Ok(RedoOutcome::Done)
+    });
+    let writer = host.database.writer.clone();
+    host.restore_steps.prepare(revocations::REDO, async move || Ok(revocations::forget_invitations(&writer).await?));
+    let writer = host.database.writer.clone();
+    host.restore_steps.redo(revocations::REDO, async move |revocation| {
+        revocations::redo(&writer, revocation).await?;
+        Ok(RedoOutcome::Done)
+    });
+
+    let trail = OwnTrail::new(host.database.clone());
+    let recovering = Recovering::new(host, trail.clone(), ports.is_in_charge.clone());
+    host.tree.group("backups", Strategy::OneForOne);
+    host.tree.child(ChildSpec::of("backups/recovery", "recovery", move || recovering.clone()));
+    host.tree.child(trail.clone().pruning());
+    match ports.above {
+        Some(above) => keeping::grow_at_store(host, trail, above),
+        None => keeping::grow_at_office(host, trail),
+    }
+
+    let server = RunningServer {
+        name: ports.name,
+        database: host.database.clone(),
+        recoveries: host.recoveries.clone(),
+        concerns: host.tree.concerns(),
+    };
+    let mut scheduler = None;
+    if let Some(machine) = host.sections.get::<Machine>().cloned() {
+        machine.add_running(server.clone());
+        if machine.name() == server.name {
+            let own = scheduler.insert(Scheduler::new(host, machine));
+            host.tree.child(own.clone().chore(ports.is_in_charge));
+        }
+    }
+    Ok(Some(pages::pages(pages::Backups { server, scheduler, clock: host.clock.clone() })))
+}

@@ -1,0 +1,101 @@
+//! What one backup covers: the data folder of a machine, and the nodes that live in it.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use migrations::database::{Database, Location};
+use program::office::DATABASE_FILE;
+use program::recovery::Recovery;
+use runtime::concerns::Concerns;
+
+use crate::schedule::Schedule;
+
+/// The name of the head office among the nodes. No store's code has a space.
+pub const HEAD_OFFICE: &str = "head office";
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum NodeKind {
+    /// It has a trail in the database at this place.
+    Server(Location),
+    Till,
+    PrintServer,
+}
+
+#[derive(Clone, Debug)]
+pub struct NodeData {
+    pub name: String,
+    pub kind: NodeKind,
+    /// Its main database, relative to the machine's data folder. On PostgreSQL only the file's folder exists.
+    pub file: PathBuf,
+}
+
+impl NodeData {
+    /// `folder` is relative to the machine's data folder.
+    pub fn head_office(folder: &Path, location: Location) -> NodeData {
+        NodeData { name: HEAD_OFFICE.to_owned(), kind: NodeKind::Server(location), file: folder.join(DATABASE_FILE) }
+    }
+
+    pub(crate) fn folder(&self) -> &Path {
+        self.file.parent().unwrap_or(Path::new(""))
+    }
+
+    pub(crate) fn location(&self) -> Option<&Location> {
+        if let NodeKind::Server(location) = &self.kind { Some(location) } else { None }
+    }
+}
+
+/// A settings file that nobody could write again after a loss.
+#[derive(Clone, Debug)]
+pub struct SettingsFile {
+    /// Its name in the backup's folder [`SETTINGS_FOLDER`].
+    pub name: &'static str,
+    pub path: PathBuf,
+}
+
+pub const SETTINGS_FOLDER: &str = "SETTINGS";
+
+#[derive(Clone, Debug)]
+pub(crate) struct RunningServer {
+    pub(crate) name: String,
+    pub(crate) database: Database,
+    pub(crate) recoveries: Vec<Recovery>,
+    pub(crate) concerns: Concerns,
+}
+
+/// It travels among the sections of the settings. A server that gets none makes no backups by itself.
+#[derive(Clone, Debug)]
+pub struct Machine {
+    pub(crate) data: PathBuf,
+    pub(crate) nodes: Vec<NodeData>,
+    pub settings_files: Vec<SettingsFile>,
+    /// The table `[backup]` of the settings, which overrules the page.
+    pub schedule: Option<Schedule>,
+    /// A single shop has two servers and one page about them.
+    running: Arc<Mutex<Vec<RunningServer>>>,
+}
+
+impl Machine {
+    /// The first of `nodes` gives the machine its name, and makes its backups.
+    pub fn new(data: PathBuf, nodes: Vec<NodeData>) -> Machine {
+        Machine { data, nodes, settings_files: Vec::new(), schedule: None, running: Arc::default() }
+    }
+
+    /// A head office with nothing else in its folder.
+    pub fn head_office(data: PathBuf, location: Location) -> Machine {
+        Machine::new(data, vec![NodeData::head_office(Path::new(""), location)])
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        self.nodes.first().map_or("", |node| &node.name)
+    }
+
+    pub(crate) fn add_running(&self, server: RunningServer) {
+        let mut running = self.running.lock().unwrap_or_else(PoisonError::into_inner);
+        running.retain(|known| known.name != server.name);
+        running.push(server);
+    }
+
+    pub(crate) fn running(&self) -> Vec<RunningServer> {
+        self.running.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}

@@ -1,0 +1,155 @@
+//! What a backup says about itself, and checking that it is true.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::path::{Component, Path, PathBuf};
+
+use anyhow::{Context, ensure};
+use data_encoding::HEXLOWER;
+use migrations::database::Location;
+use ring::digest;
+use sea_orm::{ConnectOptions, DatabaseConnection, DbErr};
+use serde::{Deserialize, Serialize};
+
+use crate::machine::{HEAD_OFFICE, NodeData};
+
+/// It lists each file with its size. It is written last, so it marks a backup as complete.
+pub(crate) const LIST_FILE: &str = "BACKUP";
+/// The [`Label`]. Earlier releases write none, and take nothing but sizes in the list.
+pub(crate) const LABEL_FILE: &str = "BACKUP.json";
+/// The hashes, as `sha256sum --check` reads them.
+pub(crate) const HASHES_FILE: &str = "SHA256SUMS";
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Label {
+    /// The folder of each node within the backup, by the node's name.
+    pub(crate) nodes: BTreeMap<String, PathBuf>,
+    /// When the backup began, in Unix milliseconds.
+    pub(crate) at_ms: i64,
+    pub(crate) bytes: u64,
+    pub(crate) software: String,
+}
+
+impl Label {
+    pub(crate) fn read(backup: &Path) -> anyhow::Result<Option<Label>> {
+        match fs::read(backup.join(LABEL_FILE)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            read => serde_json::from_slice(&read?).with_context(|| format!("{LABEL_FILE} cannot be read")),
+        }
+    }
+
+    pub(crate) fn names(&self) -> String {
+        Vec::from_iter(self.nodes.keys().map(String::as_str)).join(", ")
+    }
+}
+
+/// A backup whose files were all found as it lists them.
+pub(crate) struct Verified {
+    /// `None` for the backup of an earlier release, which has no hashes either.
+    pub(crate) label: Option<Label>,
+    pub(crate) at_ms: i64,
+    pub(crate) files: Vec<PathBuf>,
+}
+
+impl Verified {
+    /// The folder of this node within the backup, if it has the node.
+    pub(crate) fn folder_of(&self, node: &NodeData) -> Option<PathBuf> {
+        if let Some(label) = &self.label {
+            return label.nodes.get(&node.name).cloned();
+        }
+        // A whole shop has its head office in a folder of any name.
+        let is_database =
+            |file: &&PathBuf| **file == node.file || (node.name == HEAD_OFFICE && file.ends_with(&node.file));
+        let by_database = self.files.iter().find(is_database).and_then(|file| file.parent());
+        let keys = node.folder().join(link::trust::FOLDER);
+        let by_keys = self.files.iter().any(|file| file.starts_with(&keys)).then(|| node.folder());
+        by_database.or(by_keys).map(Path::to_owned)
+    }
+}
+
+pub(crate) fn is_database(file: &Path) -> bool {
+    file.extension().is_some_and(|end| end == "sqlite")
+}
+
+pub(crate) fn sha256(file: &Path) -> io::Result<String> {
+    let mut file = File::open(file)?;
+    let mut hash = digest::Context::new(&digest::SHA256);
+    let mut buffer = vec![0; 64 * 1024];
+    while let read @ 1.. = file.read(&mut buffer)? {
+        hash.update(&buffer[..read]);
+    }
+    Ok(HEXLOWER.encode(hash.finish().as_ref()))
+}
+
+/// Opens a database of any version without changing it.
+pub(crate) async fn open_to_read(location: &Location) -> Result<DatabaseConnection, DbErr> {
+    let mut options = ConnectOptions::new(match location {
+        Location::File(_) => "sqlite://file?mode=ro",
+        Location::Postgres(url) => url,
+    });
+    if let Location::File(file) = location.clone() {
+        // A folder's name may have signs that mean something else in a URL.
+        options.map_sqlx_sqlite_opts(move |sqlite| sqlite.filename(&file));
+    }
+    options.max_connections(1).sqlx_logging(false).acquire_timeout(std::time::Duration::from_secs(10));
+    sea_orm::Database::connect(options).await
+}
+
+/// Lets SQLite read every page of the file.
+pub(crate) async fn check_database(file: &Path) -> anyhow::Result<()> {
+    let database = open_to_read(&Location::File(file.to_owned())).await?;
+    let findings = migrations::rows::<String>(&database, "PRAGMA quick_check(1)", []).await;
+    database.close().await?;
+    let findings = findings?.join("; ");
+    ensure!(findings == "ok", "{findings}");
+    Ok(())
+}
+
+/// Checks the size and the hash of every file, and the structure of every SQLite database.
+pub(crate) async fn verify(backup: &Path) -> anyhow::Result<Verified> {
+    let checked = async {
+        let folder = backup.to_owned();
+        let verified = tokio::task::spawn_blocking(move || verify_files(&folder)).await??;
+        for file in verified.files.iter().filter(|file| is_database(file)) {
+            check_database(&backup.join(file)).await.with_context(|| format!("{} is damaged", file.display()))?;
+        }
+        anyhow::Ok(verified)
+    };
+    checked.await.with_context(|| format!("{} is not a whole backup", backup.display()))
+}
+
+fn verify_files(backup: &Path) -> anyhow::Result<Verified> {
+    let list = fs::read_to_string(backup.join(LIST_FILE)).with_context(|| format!("it has no file {LIST_FILE}"))?;
+    let mut files = Vec::new();
+    for line in list.lines() {
+        let (bytes, file) = line.split_once(' ').with_context(|| format!("{LIST_FILE} cannot be read"))?;
+        let is_there = fs::metadata(backup.join(file)).is_ok_and(|found| found.len().to_string() == bytes);
+        ensure!(is_inside(Path::new(file)) && is_there, "{file} is missing or has changed");
+        files.push(PathBuf::from(file));
+    }
+    ensure!(!files.is_empty(), "{LIST_FILE} lists no files");
+    let label = Label::read(backup)?;
+    if label.is_some() || backup.join(HASHES_FILE).exists() {
+        verify_hashes(backup)?;
+    }
+    let listed_at: chrono::DateTime<chrono::Utc> = fs::metadata(backup.join(LIST_FILE))?.modified()?.into();
+    let at_ms = label.as_ref().map_or(listed_at.timestamp_millis(), |label| label.at_ms);
+    Ok(Verified { label, at_ms, files })
+}
+
+fn verify_hashes(backup: &Path) -> anyhow::Result<()> {
+    let hashes =
+        fs::read_to_string(backup.join(HASHES_FILE)).with_context(|| format!("it has no file {HASHES_FILE}"))?;
+    ensure!(hashes.ends_with(&format!("  {LIST_FILE}\n")), "{HASHES_FILE} is cut short");
+    for line in hashes.lines() {
+        let (hash, file) = line.split_once("  ").with_context(|| format!("{HASHES_FILE} cannot be read"))?;
+        let is_same = is_inside(Path::new(file)) && sha256(&backup.join(file)).is_ok_and(|found| found == hash);
+        ensure!(is_same, "{file} is missing or has changed");
+    }
+    Ok(())
+}
+
+fn is_inside(file: &Path) -> bool {
+    file.components().all(|part| matches!(part, Component::Normal(_)))
+}

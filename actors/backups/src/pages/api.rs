@@ -1,0 +1,69 @@
+//! The same for programs.
+
+use actix_web::HttpResponse;
+use actix_web::web::Query;
+use migrations::trail::Action;
+use serde_json::json;
+use web::forms::{Filled, text};
+use web::page::Page;
+use web::refusal::Refusal;
+use web::rights::{OperateNode, ViewStores};
+
+use super::{Admin, Answer, Backups, restores, scheduling};
+use crate::losses::{self, Outcome};
+
+const ACTIONS_MAX: usize = 1_000;
+
+fn answer(body: anyhow::Result<serde_json::Value>) -> Answer {
+    body.map(|body| HttpResponse::Ok().json(body)).map_err(|error| Refusal::failed(error).as_json())
+}
+
+pub(super) async fn status(page: Page<ViewStores, Backups>) -> Answer {
+    let status = async {
+        let backups = match &page.scheduler {
+            Some(scheduler) => scheduler.stored(&scheduler.schedule().await?).await?,
+            None => Vec::new(),
+        };
+        let mut restores = Vec::new();
+        for server in page.servers() {
+            let Some(restore) = losses::last_restore(&server.database.reader).await? else { continue };
+            let mut about = json!(restore);
+            about["node"] = json!(server.name);
+            about["lost"] = json!(restore.count(&server.database.reader, Outcome::Lost).await?);
+            about["is_redoing"] = json!(!losses::waiting_kinds(&server.database.reader).await?.is_empty());
+            restores.push(about);
+        }
+        Ok(json!({ "backups": backups, "restores": restores }))
+    };
+    answer(status.await)
+}
+
+pub(super) async fn back_up(page: Page<OperateNode, Backups>) -> Answer {
+    let is_made = scheduling::back_up(&page).await.map_err(Refusal::as_json)?;
+    Ok(HttpResponse::Ok().json(json!({ "is_made": is_made })))
+}
+
+pub(super) async fn undone(page: Admin, query: Query<Filled>) -> Answer {
+    let listed = async {
+        let mut actions = Vec::new();
+        for server in page.servers() {
+            let reader = &server.database.reader;
+            if let Some(restore) = losses::last_restore(reader).await? {
+                actions.extend(
+                    restore.list(reader, restores::chosen_outcome(&query), text(&query, "after"), ACTIONS_MAX).await?,
+                );
+            }
+        }
+        actions.sort_by(|one, other| one.id.cmp(&other.id));
+        actions.truncate(ACTIONS_MAX);
+        let next_after = actions.get(ACTIONS_MAX - 1).map(|last| last.id.clone());
+        let shown = |Action { id, at_ms, who, area, verb, subject, details, .. }| {
+            json!({
+                "id": id, "at_ms": at_ms, "who": who, "area": area, "action": verb, "subject": subject,
+                "details": details,
+            })
+        };
+        Ok(json!({ "actions": Vec::from_iter(actions.into_iter().map(shown)), "next_after": next_after }))
+    };
+    answer(listed.await)
+}

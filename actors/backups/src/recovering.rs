@@ -1,0 +1,172 @@
+//! After a restore, lets each feature prepare and redo its actions. At all times it seals new ones.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use link::datasets::table::TableDatasets;
+use migrations::trail::Action;
+use program::feature::Host;
+use program::recovery::{Handlers, RESTORED_FILE, RedoOutcome, RestoreSteps, TrailWriter};
+use runtime::actor::{Actor, Scope};
+use runtime::concerns::{Concern, Concerns};
+use runtime::spec::StartError;
+
+use crate::batches::{KEPT_MS, OwnTrail};
+use crate::losses::{self, Outcome, Restore};
+use crate::now_ms;
+use crate::restoring::Notice;
+
+const WORK_INTERVAL: Duration = Duration::from_secs(1);
+/// One kind of action gets this long in a round, so that a day of orders does not hold up a revocation or the start.
+const TURN_MAX: Duration = Duration::from_secs(5);
+
+#[derive(Clone)]
+pub(crate) struct Recovering {
+    trail: OwnTrail,
+    writer: TrailWriter,
+    steps: RestoreSteps,
+    notice_file: PathBuf,
+    datasets: Arc<TableDatasets>,
+    concerns: Concerns,
+    is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>,
+}
+
+impl Recovering {
+    pub(crate) fn new(host: &Host, trail: OwnTrail, is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>) -> Recovering {
+        Recovering {
+            trail,
+            writer: host.trail.clone(),
+            steps: host.restore_steps.clone(),
+            notice_file: host.folder.join(RESTORED_FILE),
+            datasets: host.datasets.clone(),
+            concerns: host.tree.concerns(),
+            is_in_charge,
+        }
+    }
+
+    async fn begin(&self) -> anyhow::Result<()> {
+        let pruned_to = self.trail.head().await?.pruned_to;
+        let database = &self.trail.database;
+        if self.notice_file.exists() {
+            let mut notice = Notice::read(&self.notice_file)?;
+            let is_own = notice.created_s == Notice::created_s(&database.reader).await?;
+            notice.is_complete &= is_own;
+            let transaction = database.begin().await?;
+            let restore_ms = losses::add_restore(&transaction, now_ms(), &notice).await?;
+            let actions = Notice::actions(&self.notice_file)?.filter(|action| is_own && action.at_ms > pruned_to);
+            losses::add(&transaction, restore_ms, actions).await?;
+            transaction.commit().await?;
+            std::fs::remove_file(&self.notice_file)?;
+        }
+        // A node below may not have linked since the restore, and must then be compared at once.
+        if losses::last_restore(&database.reader).await?.is_some_and(|restore| now_ms() - restore.at_ms < KEPT_MS) {
+            self.datasets.look_again();
+        }
+        Ok(())
+    }
+
+    async fn work(&self) -> anyhow::Result<()> {
+        self.writer.flush().await?;
+        let restore = losses::last_restore(&self.trail.database.reader).await?;
+        if (self.is_in_charge)() {
+            if let Some(restore) = &restore {
+                self.recover(restore).await?;
+            }
+            let began = Instant::now();
+            while self.trail.seal().await? && began.elapsed() < TURN_MAX {}
+        }
+        let is_unreviewed = restore.is_some_and(|restore| restore.reviewed_by.is_none());
+        self.concerns.set(Concern::RestoreUnreviewed, is_unreviewed.then(String::new));
+        Ok(())
+    }
+
+    /// A feature that fails holds up only its own actions.
+    async fn recover(&self, restore: &Restore) -> anyhow::Result<()> {
+        let database = &self.trail.database;
+        let handlers = self.steps.handlers();
+        let mut prepared = losses::prepared(&database.reader).await?;
+        let mut unprepared = BTreeSet::new();
+        for (kind, Handlers { prepare, .. }) in &handlers {
+            let Some(prepare) = prepare.as_ref().filter(|_| prepared.get(*kind) != Some(&restore.at_ms)) else {
+                continue;
+            };
+            if let Err(error) = prepare().await {
+                tracing::error!(kind, %error, "a feature cannot follow the restore yet");
+                unprepared.insert(*kind);
+            } else {
+                prepared.insert((*kind).to_owned(), restore.at_ms);
+                losses::set_prepared(&database.writer, &prepared).await?;
+            }
+        }
+        for kind in losses::waiting_kinds(&database.reader).await?.iter().filter(|it| !unprepared.contains(it.as_str()))
+        {
+            let own = handlers.get(kind.as_str()).cloned().unwrap_or_default();
+            if let Err(error) = self.redo_waiting(kind, &own).await {
+                tracing::error!(kind, %error, "an action cannot be redone yet");
+            }
+        }
+        Ok(())
+    }
+
+    async fn redo_waiting(&self, kind: &str, handlers: &Handlers) -> anyhow::Result<()> {
+        let database = &self.trail.database;
+        let began = Instant::now();
+        while began.elapsed() < TURN_MAX {
+            let actions = losses::waiting(&database.reader, kind).await?;
+            if actions.is_empty() {
+                break;
+            }
+            for action in &actions {
+                let outcome = match self.redo(action, handlers).await? {
+                    RedoOutcome::Done => Outcome::Redone,
+                    RedoOutcome::Lost => Outcome::Lost,
+                    RedoOutcome::NotYet => return Ok(()),
+                };
+                losses::settle(&database.writer, action, outcome).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn redo(&self, action: &Action, handlers: &Handlers) -> anyhow::Result<RedoOutcome> {
+        let Some((redo, handler)) = action.redo.as_ref().zip(handlers.redo.as_ref()) else {
+            return Ok(RedoOutcome::Lost);
+        };
+        if losses::is_overtaken(&self.trail.database.reader, action).await? {
+            return Ok(RedoOutcome::Lost);
+        }
+        handler(redo.state.clone()).await
+    }
+
+    /// An error is logged when it differs from `last_error`, and returned.
+    async fn work_or_log(&self, last_error: Option<String>) -> Option<String> {
+        let error = self.work().await.err().map(|error| error.to_string());
+        if error.is_some() && error != last_error {
+            tracing::error!(error, "the trail needs attention");
+        }
+        error
+    }
+}
+
+impl Actor for Recovering {
+    type State = ();
+
+    /// The first round ends before the links and the pages open.
+    async fn started(&mut self, scope: &Scope<Recovering>) -> Result<(), StartError> {
+        self.begin().await.map_err(StartError::new)?;
+        let mut returned = self.trail.returned.ear();
+        let mut last_error = self.work_or_log(None).await;
+        let recovering = self.clone();
+        scope.spawn(async move {
+            loop {
+                tokio::time::timeout(WORK_INTERVAL, returned.heard()).await.ok();
+                last_error = recovering.work_or_log(last_error).await;
+            }
+        });
+        Ok(())
+    }
+
+    fn observe(&self) {}
+}

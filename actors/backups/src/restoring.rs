@@ -1,0 +1,186 @@
+//! Puts a backup in place of a stopped machine's data, and saves from the replaced data what the backup lacks.
+
+mod salvage;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, bail, ensure};
+use migrations::database::Location;
+use program::recovery::RESTORED_FILE;
+
+use self::salvage::Lineage;
+pub(crate) use self::salvage::{Notice, Salvaged};
+use crate::copying::{self, copy_privately, holds_copies, make_private_folder, sync_files};
+use crate::machine::{Machine, NodeData, NodeKind};
+use crate::manifest::{self, Verified, check_database, is_database, open_to_read};
+
+/// Begins the names of the numbered folders that hold the files replaced by a restore.
+pub(crate) const REPLACED: &str = "replaced-";
+/// The backup is copied here first, so that a full disk leaves the data as it was.
+const STAGING_FOLDER: &str = "restoring.new";
+
+/// What becomes of a till whose own data is whole.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WholeTill {
+    /// Beside a server it stays, and gives that its newer receipts. Alone, it is replaced only if it has sent them all.
+    Spared,
+    Replaced,
+}
+
+pub(crate) struct Restored {
+    pub(crate) backup_ms: i64,
+    pub(crate) replaced_folder: Option<PathBuf>,
+    pub(crate) spared_till: Option<String>,
+    pub(crate) servers: Vec<(NodeData, Salvaged)>,
+}
+
+pub(crate) async fn restore(machine: &Machine, from: &Path, whole_till: WholeTill) -> anyhow::Result<Restored> {
+    let backup = manifest::verify(from).await?;
+    let part = part_for(machine, &backup).with_context(|| format!("{} cannot be restored here", from.display()))?;
+    let files = Vec::from_iter(backup.files.iter().filter_map(|file| Some(file.strip_prefix(&part).ok()?.to_owned())));
+    let copy = from.join(part);
+    let mut spared = None;
+    for node in &machine.nodes {
+        let is_same = require_own(machine, node, &copy).await?;
+        if node.kind == NodeKind::Till && is_same && whole_till == WholeTill::Spared && is_spared(machine, node).await?
+        {
+            spared = Some(node);
+        }
+    }
+
+    let staging = machine.data.join(STAGING_FOLDER);
+    fs::remove_dir_all(&staging).ok();
+    let staged = async {
+        stage(&copy, &files, &staging)?;
+        if let Some(till) = spared {
+            let own = machine.data.join(till.folder());
+            fs::remove_dir_all(staging.join(till.folder()))?;
+            stage(&own, &till_files(&own)?, &staging.join(till.folder()))?;
+        }
+        let mut servers = Vec::new();
+        for node in &machine.nodes {
+            let Some(current) = node.location() else { continue };
+            let notice = staging.join(node.folder()).join(RESTORED_FILE);
+            let earlier = machine.data.join(node.folder()).join(RESTORED_FILE);
+            let sources = salvage::Sources {
+                current,
+                earlier_notice: &earlier,
+                backup: &copy.join(&node.file),
+                backup_ms: backup.at_ms,
+            };
+            servers.push((node.clone(), salvage::write_notice(&sources, &notice).await?));
+        }
+        anyhow::Ok(servers)
+    };
+    let servers = staged.await.inspect_err(|_| drop(fs::remove_dir_all(&staging)))?;
+    let replaced_folder = swap(&machine.data, &staging, from)?;
+    Ok(Restored {
+        backup_ms: backup.at_ms,
+        replaced_folder,
+        spared_till: spared.map(|till| till.name.clone()),
+        servers,
+    })
+}
+
+/// The folder of the backup that becomes the data folder. It is the backup itself, except for a head office that is
+/// restored from the backup of its whole shop.
+fn part_for(machine: &Machine, backup: &Verified) -> anyhow::Result<PathBuf> {
+    let main = machine.nodes.first().context("the settings name no node")?;
+    let owner =
+        backup.label.as_ref().map_or_else(|| "another node".to_owned(), |label| format!("\"{}\"", label.names()));
+    let is_in_use = |node: &&NodeData| node.location().is_some() && machine.data.join(&node.file).exists();
+    for node in machine.nodes.iter().filter(is_in_use).chain([main]) {
+        ensure!(backup.folder_of(node).is_some(), "it is a backup of {owner}, and this is \"{}\"", node.name);
+    }
+    let folder = backup.folder_of(main).unwrap_or_default();
+    let has_file = backup.files.contains(&folder.join(main.file.file_name().unwrap_or_default()));
+    match main.location() {
+        Some(Location::Postgres(_)) => {}
+        _ => ensure!(has_file, "its database was on PostgreSQL, and these settings name no `database`"),
+    }
+    if main.folder().as_os_str().is_empty() {
+        return Ok(folder);
+    }
+    ensure!(folder == main.folder(), "it is a backup of {owner} with other folders than this machine's");
+    Ok(PathBuf::new())
+}
+
+/// Refuses to replace a database that has receipts by that of another installation. Returns whether both are known to
+/// be of the same.
+async fn require_own(machine: &Machine, node: &NodeData, copy: &Path) -> anyhow::Result<bool> {
+    let current = Lineage::of(&Location::File(machine.data.join(&node.file))).await;
+    let of_backup = Lineage::of(&Location::File(copy.join(&node.file))).await;
+    let Some((current, of_backup)) = current.zip(of_backup) else { return Ok(false) };
+    let is_same = current.is_same_as(&of_backup);
+    if !is_same && current.has_receipts && node.location().is_some() {
+        bail!(
+            "this is the backup of another installation of \"{}\". To restore it all the same, move {} away first",
+            node.name,
+            machine.data.display()
+        );
+    }
+    Ok(is_same)
+}
+
+async fn is_spared(machine: &Machine, till: &NodeData) -> anyhow::Result<bool> {
+    let folder = machine.data.join(till.folder());
+    for file in copying::files(&folder)?.iter().filter(|file| is_database(file)) {
+        if check_database(&folder.join(file)).await.is_err() {
+            return Ok(false);
+        }
+    }
+    if machine.nodes.iter().any(|node| node.location().is_some()) {
+        return Ok(true);
+    }
+    let database = open_to_read(&Location::File(machine.data.join(&till.file))).await?;
+    let unsent: i64 =
+        migrations::rows::<i64>(&database, "SELECT seq - acked_seq FROM out_head", []).await?.iter().sum();
+    database.close().await?;
+    ensure!(
+        unsent == 0,
+        "the till has {unsent} documents that its store has not confirmed. Let it send them first, or give them up with --replace-till"
+    );
+    Ok(false)
+}
+
+/// A till that was killed has its last receipts in the logs of its databases.
+fn till_files(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
+    let mut files = copying::files(folder)?;
+    let logs =
+        Vec::from_iter(files.iter().filter(|file| is_database(file)).map(|file| file.with_extension("sqlite-wal")));
+    files.extend(logs.into_iter().chain([link::identity::NOTE_FILE.into()]).filter(|file| folder.join(file).exists()));
+    Ok(files)
+}
+
+fn stage(from: &Path, files: &[PathBuf], to: &Path) -> anyhow::Result<()> {
+    for file in files {
+        ensure!(copy_privately(&from.join(file), &to.join(file))?, "{} has gone", from.join(file).display());
+    }
+    Ok(sync_files(to, files)?)
+}
+
+/// Moves what is in the data folder aside, and what is staged in. Locks stay, because they are held.
+fn swap(data: &Path, staging: &Path, backup: &Path) -> anyhow::Result<Option<PathBuf>> {
+    let backup = backup.canonicalize()?;
+    let stays = |path: &Path| {
+        let is_staged = staging.join(path.file_name().unwrap_or_default()).exists();
+        let has_backup = path.canonicalize().is_ok_and(|path| backup.starts_with(path));
+        let is_lock = path.extension().is_some_and(|end| end == "lock");
+        !is_staged && (path == staging || holds_copies(path) || has_backup || is_lock || path.ends_with("lost+found"))
+    };
+    let mut replaced = fs::read_dir(data)?.collect::<Result<Vec<_>, _>>()?;
+    replaced.retain(|entry| !stays(&entry.path()));
+    let aside = (1..u32::MAX).map(|number| data.join(format!("{REPLACED}{number}"))).find(|folder| !folder.exists());
+    let aside = aside.context("the data folder is full of replaced files")?;
+    for entry in &replaced {
+        make_private_folder(&aside)?;
+        fs::rename(entry.path(), aside.join(entry.file_name()))?;
+    }
+    for entry in fs::read_dir(staging)?.collect::<Result<Vec<_>, _>>()? {
+        fs::rename(entry.path(), data.join(entry.file_name()))?;
+    }
+    fs::remove_dir(staging)?;
+    fs::File::open(data)?.sync_all()?;
+    Ok((!replaced.is_empty()).then_some(aside))
+}

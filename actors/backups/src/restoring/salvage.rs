@@ -1,0 +1,178 @@
+//! Saves the trail of a database that is about to be replaced, as a notice for the server's next start.
+//!
+//! The notice has a line of JSON for each action, and then one with the [`Notice`] itself.
+
+use std::collections::HashSet;
+use std::fs::File;
+use std::io::{BufRead, BufReader, BufWriter, Write};
+use std::path::Path;
+
+use migrations::database::Location;
+use migrations::rows;
+use migrations::trail::Action;
+use sea_orm::{DatabaseConnection, DbErr};
+use serde::{Deserialize, Serialize};
+
+use crate::copying::create_private;
+use crate::manifest::open_to_read;
+
+const ACTIONS_AT_ONCE: usize = 500;
+/// The command prints this many; the page has all.
+const PRINTED_MAX: usize = 200;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Notice {
+    pub(crate) backup_ms: Option<i64>,
+    /// The replaced trail was read whole, and reached back to the backup.
+    pub(crate) is_complete: bool,
+    /// That of the replaced database. Its actions mean nothing to another installation.
+    pub(crate) created_s: Option<i64>,
+}
+
+impl Notice {
+    /// A notice that is empty or cut short says only that there was a restore.
+    pub(crate) fn read(file: &Path) -> std::io::Result<Notice> {
+        let last = BufReader::new(File::open(file)?).lines().map_while(Result::ok).last();
+        Ok(last.and_then(|line| serde_json::from_str(&line).ok()).unwrap_or_default())
+    }
+
+    pub(crate) fn actions(file: &Path) -> std::io::Result<impl Iterator<Item = Action>> {
+        let lines = BufReader::new(File::open(file)?).lines().map_while(Result::ok);
+        Ok(lines.filter_map(|line| serde_json::from_str::<Action>(&line).ok()).filter(|action| !action.id.is_empty()))
+    }
+
+    /// When the database was made, in Unix seconds. Every release records that.
+    pub(crate) async fn created_s(database: &DatabaseConnection) -> Result<Option<i64>, DbErr> {
+        Ok(rows(database, "SELECT applied_at FROM seaql_migrations ORDER BY version LIMIT 1", []).await?.pop())
+    }
+}
+
+/// Tells the databases of two installations apart.
+pub(super) struct Lineage {
+    created_s: i64,
+    /// Only a server of this version has one.
+    key_id: Option<String>,
+    pruned_to_ms: i64,
+    pub(super) has_receipts: bool,
+}
+
+impl Lineage {
+    /// `None` if the database is missing or cannot be read.
+    pub(super) async fn of(location: &Location) -> Option<Lineage> {
+        let database = open_to_read(location).await.ok()?;
+        let created_s = Notice::created_s(&database).await;
+        let head = rows::<(String, i64)>(&database, "SELECT key_id, pruned_to FROM trail_head", []).await;
+        let (key_id, pruned_to_ms) = head.unwrap_or_default().pop().unzip();
+        let has_receipts =
+            rows::<i64>(&database, "SELECT sequence FROM receipt LIMIT 1", []).await.is_ok_and(|it| !it.is_empty());
+        database.close().await.ok();
+        Some(Lineage { created_s: created_s.ok()??, key_id, pruned_to_ms: pruned_to_ms.unwrap_or(0), has_receipts })
+    }
+
+    pub(super) fn is_same_as(&self, other: &Lineage) -> bool {
+        let keys = self.key_id.as_ref().zip(other.key_id.as_ref());
+        self.created_s == other.created_s && keys.is_none_or(|(own, theirs)| own == theirs)
+    }
+}
+
+pub(super) struct Sources<'a> {
+    pub(super) current: &'a Location,
+    /// It exists if the server has not started since the restore before this one.
+    pub(super) earlier_notice: &'a Path,
+    /// The server's database in the backup. On PostgreSQL there is no such file.
+    pub(super) backup: &'a Path,
+    pub(super) backup_ms: i64,
+}
+
+/// What was done after the backup, for the operator.
+#[derive(Default)]
+pub(crate) struct Salvaged {
+    pub(crate) is_complete: bool,
+    /// The first of those that are lost.
+    pub(crate) lost: Vec<Action>,
+    pub(crate) lost_count: usize,
+    pub(crate) redone_count: usize,
+}
+
+struct Salvage {
+    notice: BufWriter<File>,
+    backup: Option<DatabaseConnection>,
+    backup_ms: i64,
+    found: Salvaged,
+}
+
+impl Salvage {
+    /// `actions` are in the order of their ids.
+    async fn add(&mut self, actions: Vec<Action>) -> anyhow::Result<()> {
+        let Some((first, last)) = actions.first().zip(actions.last()) else { return Ok(()) };
+        let mut known = HashSet::new();
+        if let Some(backup) = &self.backup {
+            let select = "SELECT id FROM trail_action WHERE id BETWEEN $1 AND $2";
+            // The backup of an earlier release has no trail.
+            known.extend(
+                rows::<String>(backup, select, [(&first.id).into(), (&last.id).into()]).await.unwrap_or_default(),
+            );
+        }
+        for action in actions.into_iter().filter(|action| !known.contains(&action.id)) {
+            writeln!(self.notice, "{}", serde_json::json!(action))?;
+            if action.area.is_empty() || (self.backup.is_none() && action.at_ms < self.backup_ms) {
+                continue;
+            }
+            if action.redo.is_some() {
+                self.found.redone_count += 1;
+            } else {
+                self.found.lost_count += 1;
+                self.found.lost.extend((self.found.lost_count <= PRINTED_MAX).then_some(action));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns false if the database is damaged. What was read until then is kept.
+    async fn add_trail(&mut self, database: &DatabaseConnection) -> anyhow::Result<bool> {
+        let select = format!("SELECT id, body FROM trail_action WHERE id > $1 ORDER BY id LIMIT {ACTIONS_AT_ONCE}");
+        let mut after = String::new();
+        loop {
+            let Ok(page) = rows::<(String, String)>(database, &select, [after.into()]).await else { return Ok(false) };
+            let Some((last, _)) = page.last() else { return Ok(true) };
+            after = last.clone();
+            let Ok(actions) = page.iter().map(|(_, body)| serde_json::from_str(body)).collect() else {
+                return Ok(false);
+            };
+            self.add(actions).await?;
+        }
+    }
+}
+
+pub(super) async fn write_notice(sources: &Sources<'_>, to: &Path) -> anyhow::Result<Salvaged> {
+    let in_backup = Location::File(sources.backup.to_owned());
+    let of_backup = Lineage::of(&in_backup).await;
+    let current =
+        Lineage::of(sources.current).await.filter(|it| of_backup.as_ref().is_none_or(|other| it.is_same_as(other)));
+    let mut salvage = Salvage {
+        notice: BufWriter::new(create_private(to)?),
+        backup: open_to_read(&in_backup).await.ok(),
+        backup_ms: sources.backup_ms,
+        found: Salvaged::default(),
+    };
+    let mut is_complete = false;
+    if let Some(current) = &current {
+        let database = open_to_read(sources.current).await?;
+        let had_trail = of_backup.is_none_or(|backup| backup.key_id.is_some());
+        is_complete = salvage.add_trail(&database).await? && had_trail && current.pruned_to_ms <= sources.backup_ms;
+        database.close().await?;
+        if sources.earlier_notice.exists() {
+            is_complete &= Notice::read(sources.earlier_notice)?.is_complete;
+            for action in Notice::actions(sources.earlier_notice)? {
+                salvage.add(vec![action]).await?;
+            }
+        }
+    }
+    let notice = Notice { backup_ms: Some(sources.backup_ms), is_complete, created_s: current.map(|it| it.created_s) };
+    writeln!(salvage.notice, "{}", serde_json::json!(notice))?;
+    salvage.notice.into_inner()?.sync_all()?;
+    if let Some(backup) = salvage.backup {
+        backup.close().await?;
+    }
+    Ok(Salvaged { is_complete, ..salvage.found })
+}

@@ -1,0 +1,161 @@
+//! One attempt to hand a mail to its server or a call to its webhook, and what the answer asks of the sender.
+//! Webhooks are signed and answered as the Standard Webhooks specification says.
+
+use std::time::Duration;
+
+use anyhow::Context;
+use data_encoding::BASE64;
+use lettre::address::Envelope;
+use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
+use lettre::transport::smtp::extension::ClientId;
+use lettre::{Address, AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
+use program::http::{self, Method, Uri};
+use ring::hmac;
+
+use crate::now_ms;
+use crate::outbox::MAIL;
+use crate::settings::{Mail, Settings, Webhook};
+
+const DEADLINE: Duration = Duration::from_secs(30);
+/// A receiver may ask for a pause of at most a day.
+const PAUSE_MAX_MS: i64 = 86_400_000;
+/// These refuse our sign-in and not the mail, which goes out once the settings are mended.
+const SIGN_IN_CODES: [&str; 4] = ["530", "534", "535", "538"];
+
+pub(crate) enum Channel {
+    Mail(AsyncSmtpTransport<Tokio1Executor>, Address),
+    Webhook(Box<Webhook>, hmac::Key),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Advice {
+    Retry,
+    /// The receiver has refused this delivery for good.
+    GiveUp,
+    /// The receiver wants nothing before this time, in Unix milliseconds.
+    PauseUntil(i64),
+    /// The receiver wants nothing any more.
+    Stop,
+}
+
+pub(crate) struct SendError {
+    pub(crate) reason: String,
+    pub(crate) advice: Advice,
+}
+
+impl From<anyhow::Error> for SendError {
+    fn from(error: anyhow::Error) -> SendError {
+        SendError { reason: format!("{error:#}"), advice: Advice::Retry }
+    }
+}
+
+/// A server without SMTPUTF8 takes a domain in other alphabets only as Punycode.
+pub(crate) fn with_ascii_domain(address: &Address) -> Address {
+    let domain = idna::domain_to_ascii(address.domain()).ok().filter(|_| !address.domain().is_ascii());
+    domain.and_then(|domain| Address::new(address.user(), domain).ok()).unwrap_or_else(|| address.clone())
+}
+
+/// Relays refuse a greeting that is not a full domain name, so a bare host name is put into the sender's domain.
+fn greeting(from: &Address) -> String {
+    let host = nix::unistd::gethostname().unwrap_or_default().to_string_lossy().to_lowercase();
+    let is_plain = host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-".contains(&byte));
+    if !is_plain || host.is_empty() || host.starts_with("localhost") {
+        from.domain().to_owned()
+    } else if host.contains('.') {
+        host
+    } else {
+        format!("{host}.{}", from.domain())
+    }
+}
+
+fn mail_channel(mail: &Mail) -> anyhow::Result<Channel> {
+    let from = with_ascii_domain(&mail.from.email);
+    let mut transport =
+        AsyncSmtpTransport::<Tokio1Executor>::from_url(&mail.url).context("the URL of [dispatch.mail]")?;
+    let place = mail.url.rsplit_once('@').map_or_else(|| mail.url.clone(), |(_, place)| format!("smtp://{place}"));
+    let place: Uri = place.parse().unwrap_or_default();
+    // A path in the URL is the name to greet with.
+    if place.path().len() <= 1 {
+        transport = transport.hello_name(ClientId::Domain(greeting(&from)));
+    }
+    if let Some(file) = &mail.ca_file {
+        let pem = std::fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+        let tls = TlsParameters::builder(place.host().unwrap_or_default().trim_matches(['[', ']']).to_owned());
+        let tls = tls.add_root_certificate(Certificate::from_pem(&pem)?).build()?;
+        transport = transport.tls(if mail.url.starts_with("smtps:") { Tls::Wrapper(tls) } else { Tls::Required(tls) });
+    }
+    Ok(Channel::Mail(transport.build(), from))
+}
+
+/// Reads the header `Retry-After`, which has seconds or a date.
+fn retry_at_ms(text: &str) -> Option<i64> {
+    let wait_ms = match text.trim().parse::<i64>() {
+        Ok(seconds) => seconds.saturating_mul(1_000),
+        Err(_) => chrono::DateTime::parse_from_rfc2822(text).ok()?.timestamp_millis() - now_ms(),
+    };
+    Some(now_ms() + wait_ms.clamp(0, PAUSE_MAX_MS))
+}
+
+impl Channel {
+    pub(crate) fn all(settings: &Settings) -> anyhow::Result<Vec<Channel>> {
+        let mut channels = Vec::from_iter(settings.mail.as_ref().map(mail_channel).transpose()?);
+        for hook in &settings.webhooks {
+            channels.push(Channel::Webhook(Box::new(hook.clone()), hmac::Key::new(hmac::HMAC_SHA256, &hook.key()?)));
+        }
+        Ok(channels)
+    }
+
+    pub(crate) fn name(&self) -> String {
+        match self {
+            Channel::Mail(..) => MAIL.to_owned(),
+            Channel::Webhook(hook, _) => hook.channel(),
+        }
+    }
+
+    /// It ends within 30 seconds.
+    pub(crate) async fn send(&self, event_id: &str, target: &str, body: &[u8]) -> Result<(), SendError> {
+        let sending = async {
+            match self {
+                Channel::Mail(transport, from) => send_mail(transport, from, target, body).await,
+                Channel::Webhook(hook, key) => call(hook, key, event_id, body).await,
+            }
+        };
+        tokio::time::timeout(DEADLINE, sending).await.context("no answer within 30 seconds")?
+    }
+}
+
+async fn send_mail(
+    transport: &AsyncSmtpTransport<Tokio1Executor>,
+    from: &Address,
+    to: &str,
+    body: &[u8],
+) -> Result<(), SendError> {
+    let to = with_ascii_domain(&to.parse().context("the address")?);
+    let needs_utf8 = !to.user().is_ascii();
+    let envelope = Envelope::new(Some(from.clone()), vec![to]).context("the envelope")?;
+    transport.send_raw(&envelope, body).await.map(drop).map_err(|error| {
+        let is_about_sign_in = error.status().is_some_and(|code| SIGN_IN_CODES.contains(&code.to_string().as_str()));
+        let is_final = (error.is_permanent() && !is_about_sign_in) || (error.is_client() && needs_utf8);
+        SendError { reason: error.to_string(), advice: if is_final { Advice::GiveUp } else { Advice::Retry } }
+    })
+}
+
+async fn call(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) -> Result<(), SendError> {
+    let timestamp = (now_ms() / 1_000).to_string();
+    let signed = hmac::sign(key, &[format!("{id}.{timestamp}.").as_bytes(), body].concat());
+    let signature = format!("v1,{}", BASE64.encode(signed.as_ref()));
+    let headers = [
+        ("content-type", "application/json"),
+        ("webhook-id", id),
+        ("webhook-timestamp", &timestamp),
+        ("webhook-signature", &signature),
+    ];
+    let (answer, _) = http::call(Method::POST, &hook.url, &headers, body.to_vec(), hook.ca_file.clone()).await?;
+    let retry_at_ms = answer.headers().get("retry-after").and_then(|value| retry_at_ms(value.to_str().ok()?));
+    let advice = match answer.status().as_u16() {
+        200..300 => return Ok(()),
+        410 => Advice::Stop,
+        _ => retry_at_ms.map_or(Advice::Retry, Advice::PauseUntil),
+    };
+    Err(SendError { reason: format!("the answer was {}", answer.status()), advice })
+}

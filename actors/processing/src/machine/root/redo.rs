@@ -1,0 +1,99 @@
+//! Does again at a restored root what people and web shops had done there. Stores bring back only what concerns the
+//! customers whom they know.
+
+use domain::ids::OperatorNumber;
+use domain::ledger::OperationId;
+use program::recovery::RedoOutcome;
+
+use super::{Asked, AskedFor, DeskError, Root};
+use crate::machine::Now;
+use crate::machine::customer::{CardState, Customer};
+use crate::machine::subordinate::till::PROVISIONAL;
+
+/// An import may have opened this many customers since the backup.
+const OWNER_JUMP: u64 = 1_000_000;
+
+impl Root {
+    pub(crate) fn skip_owners(&mut self) {
+        self.meta.next_owner += OWNER_JUMP;
+        self.put_meta();
+    }
+
+    /// Blocks whatever `later` has blocked. It unblocks nothing, so it need not wait for the stores.
+    pub(crate) fn block_again(&mut self, later: &Customer) {
+        if later.blocked && self.customer(later.owner).is_some_and(|known| !known.blocked) {
+            self.update_customer(later.owner, |customer| customer.blocked = true).ok();
+        }
+        for card in later.cards.iter().filter(|card| card.state != CardState::Active) {
+            self.set_card(&card.number, card.state).ok();
+        }
+    }
+
+    /// Takes from `later` what people enter.
+    pub(crate) fn edit_again(&mut self, later: &Customer) -> RedoOutcome {
+        let is_done = match self.customer(later.owner) {
+            // A store has brought back a state that is later still.
+            Some(known) if known.erased || known.forward.is_some() => true,
+            Some(_) => self
+                .update_customer(later.owner, |known| {
+                    let mut edited = later.clone();
+                    edited.wallets.extend(known.wallets.iter().filter(|held| !later.has(held.wallet, held.asset)));
+                    *known = Customer {
+                        version: known.version,
+                        home: known.home,
+                        tier: known.tier.clone(),
+                        tier_since: known.tier_since,
+                        bought: known.bought,
+                        ..edited
+                    };
+                })
+                .is_ok(),
+            None if later.owner & PROVISIONAL != 0 => false,
+            None => {
+                self.meta.next_owner = self.meta.next_owner.max(later.owner + 1);
+                self.put_meta();
+                self.open_customer(Customer { home: 0, ..later.clone() }).is_ok()
+            }
+        };
+        if !is_done {
+            self.block_again(later);
+        }
+        RedoOutcome::done_if(is_done)
+    }
+
+    fn has_posted(&self, operation: OperationId) -> bool {
+        self.book.ledger.known(operation.line(1)).is_some_and(|known| known.is_posted())
+    }
+
+    pub(crate) fn ask_again(&mut self, asked: &Asked, now: Now) -> RedoOutcome {
+        if self.has_posted(asked.operation) {
+            // A store's copy of a capture stands alone, and the hold may have been redone after it.
+            if let AskedFor::Capture { hold, .. } = asked.what {
+                self.end_hold(hold.line(1), now);
+            }
+            return RedoOutcome::Done;
+        }
+        self.mark_time(now);
+        // A block that came after the payment is in force again already.
+        self.is_redoing = true;
+        let done = self.ask(asked, now);
+        self.is_redoing = false;
+        match done {
+            Err(DeskError::NotFree { .. }) => RedoOutcome::NotYet,
+            done => RedoOutcome::done_if(done.is_ok()),
+        }
+    }
+
+    /// Only corrections of balances are judged again. Whether a store is still lost is for people to say.
+    pub(crate) fn judge_again(
+        &mut self,
+        operation: OperationId,
+        by: &OperatorNumber,
+        allow: bool,
+        now: Now,
+    ) -> RedoOutcome {
+        let is_correction = self.requests.get(&operation).is_some_and(|it| matches!(it.what, AskedFor::Adjust { .. }));
+        let is_judged = is_correction && self.judge(operation, by, allow, now).is_ok();
+        RedoOutcome::done_if(is_judged || self.has_posted(operation))
+    }
+}

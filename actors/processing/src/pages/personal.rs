@@ -1,0 +1,127 @@
+//! A customer's right to a copy of their personal data and to its erasure (GDPR, articles 15 and 17).
+
+use actix_web::HttpResponse;
+use actix_web::http::header;
+use actix_web::web::Path;
+use migrations::changes::Change;
+use serde_json::{Value, json};
+use web::forms::{Form, button};
+use web::page::Page;
+use web::refusal::Refusal;
+use web::report::export;
+use web::rights::ChangeAccounts;
+use web::sheet::Section;
+use web::texts::Words;
+
+use super::{Accounts, Answer, change, log, look, statement};
+use crate::desk::english;
+use crate::desk::tables::{self, Names};
+use crate::desk::words::{birthday_text, decimal, wallet_word};
+use crate::machine::customer::Customer;
+use crate::machine::root::PeopleError;
+use crate::personal_data::{self, RECEIPTS_MAX};
+use crate::recovery::{AREA, DeskChange};
+use crate::statement::Wanted;
+
+type Keeper = Page<ChangeAccounts, Accounts>;
+
+pub(super) fn section(words: &Words, path: &str) -> Section {
+    let mut section = Section::new(words.say("personal-title"));
+    section.links.push((words.say("personal-export"), format!("{path}/personal-data")));
+    let erase = button("erase", words.say("personal-erase")).asks(words.say("personal-erase-sure"));
+    section
+        .forms
+        .push(Form::post(words.say("personal-erase"), path, vec![erase]).note(words.say("personal-erase-note")));
+    section
+}
+
+async fn records(page: &Keeper, owner: u64) -> Result<Vec<Customer>, Refusal> {
+    let records = look(page, move |root, _| root.records_of(owner)).await?;
+    if records.is_empty() { Err(Refusal::not_found(page.say("refused-no-customer"))) } else { Ok(records) }
+}
+
+fn entry(owner: u64, action: &'static str) -> Change {
+    Change { area: AREA, subject: owner.to_string(), action, ..Change::default() }
+}
+
+async fn wallets(page: &Keeper, owner: u64) -> Result<Vec<Value>, Refusal> {
+    let (all, names) = look(page, move |root, now| (root.wallets_now(owner, now.moment.day), Names::of(root))).await?;
+    let mut wallets = Vec::new();
+    for wallet in all {
+        let wanted =
+            Wanted { wallet: wallet.account, as_of: None, lines_max: statement::LINES_EXPORTED, with_rights: false };
+        let read = statement::read_all(&page.words, &page.root, "", &wanted).await?;
+        let (.., movements) =
+            export::file("", "json", &tables::statement(&english(), &read.lines, &names, &page.clock))?;
+        let movements: Value = serde_json::from_slice(&movements).map_err(Refusal::failed)?;
+        wallets.push(json!({
+            "wallet": wallet_word(wallet.wallet), "balance": decimal(wallet.balance), "limit": decimal(wallet.limit),
+            "movements": movements, "has_older_movements": read.next.is_some(),
+        }));
+    }
+    Ok(wallets)
+}
+
+async fn copy_of(page: &Keeper, owner: u64) -> Answer {
+    let mut copies = Vec::new();
+    for record in records(page, owner).await? {
+        let mut cards = Vec::new();
+        for card in &record.cards {
+            let purchases = personal_data::purchases(&page.log.reader, &card.number).await.map_err(Refusal::failed)?;
+            cards.push(json!({
+                "number": card.number, "state": card.state, "has_older_purchases": purchases.len() == RECEIPTS_MAX,
+                "purchases": purchases,
+            }));
+        }
+        let changes = personal_data::changes(&page.log.reader, record.owner).await.map_err(Refusal::failed)?;
+        let wallets = wallets(page, record.owner).await?;
+        copies.push(json!({
+            "customer": record.owner, "name": record.name, "birthday": record.birthday.map(birthday_text),
+            "tax_certificate": record.tax_certificate, "tier": record.tier, "referred_by": record.referred_by,
+            "state": tables::state_text(&english(), &record), "cards": cards, "wallets": wallets, "changes": changes,
+        }));
+    }
+    log::write_change(page, entry(owner, "exported"), None).await;
+    let body = format!("{:#}", json!({ "at": page.clock.now(), "records": copies }));
+    Ok(HttpResponse::Ok()
+        .content_type("application/json")
+        .insert_header((header::CACHE_CONTROL, "no-store"))
+        .insert_header(export::attachment(&format!("customer-{owner}.json")))
+        .body(body))
+}
+
+pub(super) async fn download(page: Keeper, owner: Path<u64>) -> Answer {
+    copy_of(&page, *owner).await
+}
+
+/// The book is last, because it alone says whose the rest is. So an erasure that breaks off can be repeated.
+pub(super) async fn erase(page: &Keeper, owner: u64) -> Result<(), Refusal> {
+    change(page, Vec::new(), move |root, now| root.require_settled(owner, now.moment.day)).await?;
+    page.trail.flush().await.map_err(Refusal::failed)?;
+    personal_data::forget(&page.log, &records(page, owner).await?).await.map_err(Refusal::failed)?;
+    let erased = change(page, Vec::new(), move |root, now| {
+        root.require_settled(owner, now.moment.day)?;
+        root.erase(owner);
+        Ok::<(), PeopleError>(())
+    });
+    erased.await?;
+    log::write_change(page, entry(owner, "erased"), Some(DeskChange::Erased { owner })).await;
+    Ok(())
+}
+
+async fn owner_of(page: &Keeper, number: String) -> Result<u64, Refusal> {
+    look(page, move |root, _| root.owner_of(&number))
+        .await?
+        .map_err(|_| Refusal::not_found(page.say("refused-no-customer")))
+}
+
+pub(super) async fn api_export(page: Keeper, number: Path<String>) -> Answer {
+    let copy = async { copy_of(&page, owner_of(&page, number.into_inner()).await?).await };
+    copy.await.map_err(Refusal::as_json)
+}
+
+pub(super) async fn api_erase(page: Keeper, number: Path<String>) -> Answer {
+    let owner = owner_of(&page, number.into_inner()).await.map_err(Refusal::as_json)?;
+    erase(&page, owner).await.map_err(Refusal::as_json)?;
+    Ok(HttpResponse::Ok().json(json!({ "customer": owner })))
+}

@@ -1,0 +1,81 @@
+//! What the head office's own database has about a customer, beside the account book.
+
+use messages::codec::from_body;
+use messages::v1::receipt::Receipt;
+use migrations::database::Database;
+use migrations::trail::Action;
+use migrations::{rows, run};
+use sea_orm::{ConnectionTrait, DbBackend, DbErr};
+use serde_json::{Value, json};
+
+use crate::machine::customer::Customer;
+use crate::recovery::{AREA, BLOCKS, DESK, DeskChange};
+
+/// Of one card or phone. It is two visits a day for thirteen years.
+pub(crate) const RECEIPTS_MAX: usize = 10_000;
+
+/// The purchases with this card or phone, newest first. The staff in them are left out: they are other people.
+pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result<Vec<Value>, DbErr> {
+    let place =
+        if db.get_database_backend() == DbBackend::Sqlite { "INSTR(r.body, $2)" } else { "POSITION($2 IN r.body)" };
+    let select = format!(
+        "SELECT r.body FROM (SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1) visits \
+         JOIN receipt r USING (business_day, store) WHERE {place} > 0 ORDER BY r.at_ms DESC LIMIT {RECEIPTS_MAX}"
+    );
+    let mut purchases = Vec::new();
+    for body in rows::<Vec<u8>>(db, &select, [number.into(), number.as_bytes().to_vec().into()]).await? {
+        let receipt: Receipt = from_body(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
+        if receipt.customer.as_deref() == Some(number) {
+            let lines = receipt.lines.iter().filter(|line| !line.voided);
+            let lines =
+                lines.map(|line| json!({ "name": line.name, "quantity": line.quantity, "amount": line.amount }));
+            purchases.push(json!({
+                "receipt": receipt.full_number(), "at": receipt.at, "kind": receipt.kind, "card": number,
+                "total": receipt.total, "lines": Value::from_iter(lines),
+            }));
+        }
+    }
+    Ok(purchases)
+}
+
+/// The customer's entries in the log of changes, which have their earlier names and numbers.
+pub(crate) async fn changes(db: &impl ConnectionTrait, owner: u64) -> Result<Vec<Value>, DbErr> {
+    let select = "SELECT at_ms, action, fields FROM change_log WHERE area = $1 AND subject = $2 ORDER BY id";
+    let entry = |(at_ms, action, fields): (i64, String, String)| {
+        let fields: Value = serde_json::from_str(&fields).unwrap_or_default();
+        json!({ "at": chrono::DateTime::from_timestamp_millis(at_ms), "action": action, "fields": fields })
+    };
+    Ok(rows(db, select, [AREA.into(), owner.to_string().into()]).await?.into_iter().map(entry).collect())
+}
+
+/// Removes these records' names and numbers from the log of changes and the trail, and deletes their sums of purchases.
+pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<(), DbErr> {
+    let transaction = database.begin().await?;
+    for record in records {
+        let owner = record.owner.to_string();
+        let blank = "UPDATE change_log SET name = '', fields = '{}' WHERE area = $1 AND subject = $2";
+        run(&transaction, blank, [AREA.into(), (&owner).into()]).await?;
+        for card in &record.cards {
+            run(&transaction, "DELETE FROM sales_customer WHERE number = $1", [(&card.number).into()]).await?;
+        }
+        let noted = "SELECT body FROM trail_action WHERE (redo_kind IN ($1, $2) AND redo_key = $3) OR (area = $4 AND body LIKE $5)";
+        let values = [DESK, BLOCKS, &owner, AREA, &format!("%\"subject\":\"{owner} %")].map(Into::into);
+        for body in rows::<String>(&transaction, noted, values).await? {
+            let mut action: Action = serde_json::from_str(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
+            action.subject.clone_from(&owner);
+            action.details.clear();
+            // After a restore, the customer's payments still need their wallets.
+            if let Some(redo) = action.redo.as_mut().filter(|redo| redo.key.is_some()) {
+                let nameless = Customer { owner: record.owner, wallets: record.wallets.clone(), ..Customer::default() };
+                redo.state = DeskChange::Edited(nameless).redo().state;
+            }
+            run(
+                &transaction,
+                "UPDATE trail_action SET body = $2 WHERE id = $1",
+                [(&action.id).into(), json!(action).to_string().into()],
+            )
+            .await?;
+        }
+    }
+    transaction.commit().await
+}

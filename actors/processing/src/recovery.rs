@@ -1,0 +1,125 @@
+//! What the root notes in the trail, and how that is redone after a restore.
+
+use std::time::Duration;
+
+use domain::ids::OperatorNumber;
+use domain::ledger::OperationId;
+use messages::codec::{from_body, to_body};
+use migrations::database::Database;
+use migrations::trail::{Action, Redo};
+use program::feature::Host;
+use program::recovery::RedoOutcome;
+use serde::{Deserialize, Serialize};
+
+use crate::keeper::Door;
+use crate::machine::book::{read, space};
+use crate::machine::customer::{CardState, Customer};
+use crate::machine::root::{Asked, AskedFor, Request, RequestState, Root};
+use crate::personal_data;
+use crate::store::Block;
+
+/// These wait until every store has reported.
+pub(crate) const DESK: &str = "account_desk";
+/// These are redone at once.
+pub(crate) const BLOCKS: &str = "account_blocks";
+pub(crate) const AREA: &str = "accounts";
+const BOOK_OPENS_WITHIN: Duration = Duration::from_secs(3);
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum DeskChange {
+    Edited(Customer),
+    Erased { owner: u64 },
+    Asked(Asked),
+    Judged { operation: OperationId, by: OperatorNumber, allow: bool },
+}
+
+impl DeskChange {
+    /// The state is in the book's own encoding, because JSON cannot hold its ids of 128 bits.
+    pub(crate) fn redo(&self) -> Redo {
+        let key = if let DeskChange::Edited(customer) = self { Some(customer.owner.to_string()) } else { None };
+        Redo { key, ..Redo::step(DESK, &to_body(self)) }
+    }
+
+    /// What must be in force before the stores have reported, if the change has such a part.
+    pub(crate) fn urgent_part(&self) -> Option<Action> {
+        let is_urgent = match self {
+            DeskChange::Edited(it) => it.blocked || it.cards.iter().any(|card| card.state != CardState::Active),
+            DeskChange::Erased { .. } | DeskChange::Asked(_) | DeskChange::Judged { .. } => false,
+        };
+        is_urgent.then(|| Action::unlisted(Redo { kind: BLOCKS.to_owned(), ..self.redo() }))
+    }
+}
+
+/// What the trail gets of the block that a command has written.
+pub(crate) fn actions_of(block: &Block) -> Vec<Action> {
+    let rows = |space: u16| Vec::from_iter(block.rows.iter().filter(move |row| row.space == space));
+    let customers = rows(space::CUSTOMER);
+    if block.posting_count == 0
+        && customers.is_empty()
+        && rows(space::REQUEST).is_empty()
+        && rows(space::BUDGET).is_empty()
+    {
+        return Vec::new();
+    }
+    let change = match (&customers[..], &rows(space::REQUEST)[..]) {
+        (_, [request]) => read(request).ok().and_then(|Request { operation, by, what, state, .. }| match state {
+            _ if !matches!(what, AskedFor::Adjust { .. }) => None,
+            RequestState::Waits => Some(DeskChange::Asked(Asked { operation, by, reference: 0, what })),
+            RequestState::Done { by } => Some(DeskChange::Judged { operation, by, allow: true }),
+            RequestState::Refused { by } => Some(DeskChange::Judged { operation, by, allow: false }),
+        }),
+        ([customer], []) if block.posting_count == 0 => read(customer).ok().map(DeskChange::Edited),
+        _ => None,
+    };
+    let details = format!("customers: {}; movements: {}", customers.len(), block.posting_count);
+    let action = Action::new(AREA, "changed", "hq-node accounts").with_details(&details);
+    let urgent = change.as_ref().and_then(DeskChange::urgent_part);
+    [Action { redo: change.map(|change| change.redo()), ..action }].into_iter().chain(urgent).collect()
+}
+
+/// For a process that may keep the root's book.
+pub fn take_part(host: &Host, root: &Door<Root>) {
+    let door = root.clone();
+    host.restore_steps.prepare(BLOCKS, async move || {
+        door.opens_within(BOOK_OPENS_WITHIN).await;
+        Ok(door.ask(Vec::new(), |root, _| root.skip_owners()).await?)
+    });
+    let door = root.clone();
+    host.restore_steps.redo(BLOCKS, async move |body: Vec<u8>| {
+        if let DeskChange::Edited(later) = from_body(&body)? {
+            door.ask(Vec::new(), move |root, _| root.block_again(&later)).await?;
+        }
+        Ok(RedoOutcome::Done)
+    });
+    let door = root.clone();
+    let database = host.database.clone();
+    host.restore_steps.redo(DESK, async move |body: Vec<u8>| {
+        if door.ask(Vec::new(), |root, _| root.is_recovering()).await? {
+            return Ok(RedoOutcome::NotYet);
+        }
+        redo(&door, &database, from_body(&body)?).await
+    });
+}
+
+async fn redo(door: &Door<Root>, database: &Database, change: DeskChange) -> anyhow::Result<RedoOutcome> {
+    Ok(match change {
+        DeskChange::Edited(later) => door.ask(Vec::new(), move |root, _| root.edit_again(&later)).await?,
+        DeskChange::Erased { owner } => {
+            let records = door.ask(Vec::new(), move |root, _| root.records_of(owner)).await?;
+            personal_data::forget(database, &records).await?;
+            door.ask(Vec::new(), move |root, _| root.erase(owner)).await?;
+            RedoOutcome::Done
+        }
+        DeskChange::Asked(asked) => {
+            let mut ids = vec![asked.operation.line(1)];
+            if let AskedFor::Capture { hold, .. } | AskedFor::Void { hold } = asked.what {
+                ids.push(hold.line(1));
+            }
+            door.ask(ids, move |root, now| root.ask_again(&asked, now)).await?
+        }
+        DeskChange::Judged { operation, by, allow } => {
+            door.ask(vec![operation.line(1)], move |root, now| root.judge_again(operation, &by, allow, now)).await?
+        }
+    })
+}

@@ -1,0 +1,72 @@
+//! Whether a server can store anything. Readiness asks, and so does a child of the tree, for the alarm.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use migrations::database::Database;
+use runtime::chore::Chore;
+use runtime::concerns::{Concern, Concerns};
+use runtime::disk::Disk;
+use runtime::spec::ChildSpec;
+use sea_orm::DbBackend;
+use tokio::sync::Mutex;
+use web::ops::Need;
+
+const CHECK_INTERVAL: Duration = Duration::from_secs(10);
+/// Anybody may ask for readiness, and must not be able to keep the writer busy that way.
+const RESULT_LASTS: Duration = Duration::from_millis(500);
+/// With less, a small write may still fit the log of a database while a batch of receipts does not.
+const FREE_BYTES_MIN: u64 = 256 * 1024;
+
+struct Checked {
+    at: Instant,
+    result: Result<(), String>,
+}
+
+/// Clones share their state.
+#[derive(Clone)]
+pub struct StorageCheck {
+    database: Database,
+    disk: Disk,
+    concerns: Concerns,
+    last: Arc<Mutex<Option<Checked>>>,
+}
+
+impl StorageCheck {
+    pub(crate) fn new(folder: &Path, database: &Database, concerns: Concerns) -> StorageCheck {
+        let is_file = database.writer.get_database_backend() == DbBackend::Sqlite;
+        let disk = if is_file { Disk::of(folder) } else { Disk::default() };
+        StorageCheck { database: database.clone(), disk, concerns, last: Arc::default() }
+    }
+
+    pub(crate) fn monitor(self) -> ChildSpec<Chore> {
+        Chore::spec("database/writes", CHECK_INTERVAL, CHECK_INTERVAL, async move || self.check().await)
+    }
+
+    /// For the readiness of the node.
+    pub fn need(&self) -> Need {
+        let storage = self.clone();
+        Arc::new(move || {
+            let storage = storage.clone();
+            Box::pin(async move { storage.check().await })
+        })
+    }
+
+    /// The error is a sentence for the operator.
+    async fn check(&self) -> Result<(), String> {
+        let mut last = self.last.lock().await;
+        if let Some(last) = last.as_ref().filter(|last| last.at.elapsed() < RESULT_LASTS) {
+            return last.result.clone();
+        }
+        let result = match self.disk.space() {
+            Some(space) if space.total > 0 && space.total - space.used < FREE_BYTES_MIN => {
+                Err("the disk is full".to_owned())
+            }
+            _ => self.database.takes_writes().await.map_err(|error| format!("the database: {error}")),
+        };
+        self.concerns.set(Concern::StorageFailed, result.clone().err());
+        *last = Some(Checked { at: Instant::now(), result: result.clone() });
+        result
+    }
+}

@@ -1,0 +1,68 @@
+//! After a restore, what was ended stays ended, and a coupon stays used even while its receipt is not back yet.
+
+use chrono::NaiveDateTime;
+use domain::prices::PriceDocument;
+use domain::promotion::Promotion;
+use migrations::trail::{self, Action, Redo};
+use program::feature::Host;
+use program::recovery::RedoOutcome;
+use sea_orm::{DatabaseTransaction, DbErr};
+use serde::{Deserialize, Serialize};
+
+use crate::book::{Book, BookError, Record, State};
+use crate::counters;
+
+const USES: &str = "promotion_use";
+const ENDINGS: &str = "promotion_ending";
+
+#[derive(Serialize, Deserialize)]
+struct Ending {
+    kind: String,
+    id: u32,
+    who: String,
+    /// `None` for at once.
+    until: Option<NaiveDateTime>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) struct UseChange {
+    pub(crate) receipt: String,
+    pub(crate) key: String,
+    pub(crate) is_held: bool,
+}
+
+impl UseChange {
+    pub(crate) async fn note(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+        let redo = Redo::of_record(USES, &format!("{} {}", self.receipt, self.key), &self);
+        trail::write(transaction, &Action::unlisted(redo)).await.map(drop)
+    }
+}
+
+pub(crate) fn of_ending<R: Record>(who: &str, record: &R, state: State) -> Redo {
+    let until = record.period().1.filter(|_| state != State::Stopped);
+    Redo::step(ENDINGS, &Ending { kind: R::KIND.to_owned(), id: record.id(), who: who.to_owned(), until })
+}
+
+async fn end_again<R: Record>(book: &Book, ending: &Ending) -> anyhow::Result<RedoOutcome> {
+    match book.end::<R>(&ending.who, ending.id, ending.until).await {
+        // It ends no later than that already.
+        Ok(()) | Err(BookError::Invalid(_)) => Ok(RedoOutcome::Done),
+        Err(BookError::Unknown) => Ok(RedoOutcome::Lost),
+        Err(BookError::Database(error)) => Err(error.into()),
+    }
+}
+
+pub(crate) fn take_part(host: &Host, book: &Book) {
+    let book = book.clone();
+    host.restore_steps.redo(ENDINGS, async move |ending: Ending| match ending.kind.as_str() {
+        PriceDocument::KIND => end_again::<PriceDocument>(&book, &ending).await,
+        _ => end_again::<Promotion>(&book, &ending).await,
+    });
+    let database = host.database.clone();
+    host.restore_steps.redo(USES, async move |change| {
+        let transaction = database.begin().await?;
+        counters::apply(&transaction, &change).await?;
+        transaction.commit().await?;
+        Ok(RedoOutcome::Done)
+    });
+}

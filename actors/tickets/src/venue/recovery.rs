@@ -1,0 +1,275 @@
+//! The venue after a restore. The trail has its changes, and tills report their sales again. No seat is given out until
+//! they all have, because the trail may be lost or may lack the last second.
+
+use std::collections::BTreeSet;
+
+use domain::ids::TillId;
+use migrations::counters::JUMP;
+use migrations::trail::{Action, Redo};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::bookings::{Booking, NUMBERS_FROM};
+use super::{Machine, Venue};
+use crate::Now;
+use crate::admission::Scan;
+use crate::code::{Grant, PublicKey};
+use crate::plan::{Design, HallId, SeatNo};
+use crate::programme::{Session, SessionId};
+use crate::refusal::{Refusal, ensure};
+use crate::seats::{Mark, SeatRef, Slot, Taker};
+use crate::setup::Setup;
+use crate::ticket::{Ticket, TicketId};
+use crate::wire::Fact;
+
+/// The kind of [`Redo`] whose state is a [`VenueChange`].
+pub(crate) const REDO: &str = "venue";
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum VenueChange {
+    Setup(Box<Setup>),
+    Hall {
+        id: HallId,
+        design: Box<Design>,
+    },
+    Session {
+        id: SessionId,
+        session: Session,
+    },
+    Booked(Booking),
+    BookingCancelled(Uuid),
+    /// Without a mark the seats were released.
+    Marked {
+        session: SessionId,
+        seats: BTreeSet<SeatNo>,
+        mark: Option<Mark>,
+    },
+    TicketBlocked {
+        id: TicketId,
+        is_blocked: bool,
+    },
+    TicketExcused {
+        id: TicketId,
+        by: String,
+    },
+    MachineRecognised {
+        till: TillId,
+        key: PublicKey,
+    },
+    Reported {
+        till: TillId,
+        fact: Fact,
+    },
+    Scanned {
+        grant: Grant,
+        scan: Scan,
+        is_recalled: bool,
+    },
+}
+
+impl VenueChange {
+    /// The record whose whole state it has, if any.
+    fn key(&self) -> Option<String> {
+        match self {
+            VenueChange::Setup(_) => Some("setup".to_owned()),
+            VenueChange::Hall { id, .. } => Some(format!("hall {id}")),
+            VenueChange::Session { id, .. } => Some(format!("session {id}")),
+            VenueChange::TicketBlocked { id, .. } => Some(format!("ticket {id:?}")),
+            VenueChange::MachineRecognised { till, .. } => Some(format!("machine {till}")),
+            _ => None,
+        }
+    }
+}
+
+impl Venue {
+    /// Notes a change for the trail.
+    pub(super) fn note(&mut self, change: VenueChange) {
+        if !self.is_redoing {
+            let redo = Redo { key: change.key(), ..Redo::step(REDO, &change) };
+            self.actions.push(self.described(&change).redone_by(redo));
+        }
+    }
+
+    pub(super) fn note_session(&mut self, id: SessionId) {
+        if let Some(session) = self.sessions.get(&id).cloned() {
+            self.note(VenueChange::Session { id, session });
+        }
+    }
+
+    fn described(&self, change: &VenueChange) -> Action {
+        let action = |verb: &str, subject: &str| Action::new(crate::RECOVERY.area, verb, subject);
+        let title = |id: &SessionId| {
+            self.sessions
+                .get(id)
+                .map(|it| format!("{} {}", it.show, it.starts.format("%Y-%m-%d %H:%M")))
+                .unwrap_or_default()
+        };
+        let ticket = |id| self.tickets.get(id).map(|sold| sold.ticket.logged_name()).unwrap_or_default();
+        match change {
+            VenueChange::Setup(_) => action("saved", "/tickets/setup"),
+            VenueChange::Hall { design, .. } => action("saved", &design.name),
+            VenueChange::Session { id, session } => {
+                action(if session.is_cancelled { "cancelled" } else { "saved" }, &title(id))
+            }
+            VenueChange::Booked(Booking { number, name, tickets, .. }) => {
+                let seats = Vec::from_iter(tickets.iter().map(Ticket::logged_name)).join("; ");
+                action("reserved", &format!("{number} {name}")).with_details(&seats)
+            }
+            VenueChange::Marked { session, seats, mark } => {
+                let names = seats.iter().filter_map(|seat| Some(self.session(*session).ok()?.1.name_of(*seat)));
+                action(if mark.is_some() { "blocked" } else { "changed" }, &title(session))
+                    .with_details(&Vec::from_iter(names).join("; "))
+            }
+            VenueChange::TicketBlocked { id, is_blocked: true } => action("blocked", &ticket(id)),
+            VenueChange::TicketBlocked { id, .. } | VenueChange::TicketExcused { id, .. } => {
+                action("changed", &ticket(id))
+            }
+            VenueChange::BookingCancelled(_)
+            | VenueChange::MachineRecognised { .. }
+            | VenueChange::Reported { .. }
+            | VenueChange::Scanned { .. } => Action::new("", "", ""),
+        }
+    }
+
+    /// Versions go on from `now_ms`, which is above any that a till has from before the restore.
+    pub(crate) fn restored(&mut self, now_ms: u64) {
+        self.counters.session += JUMP;
+        self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + JUMP;
+        self.counters.version = self.counters.version.max(now_ms);
+        self.run = self.run.wrapping_add(1);
+        self.informed.clear();
+        for till in Vec::from_iter(self.machines.keys().copied()) {
+            let version = self.next_version();
+            let machine = self.machines.or_insert(till, Machine::default);
+            machine.allotment = version;
+            machine.is_awaited = true;
+        }
+    }
+
+    pub fn awaited(&self) -> Vec<TillId> {
+        self.machines.iter().filter(|(_, machine)| machine.is_awaited).map(|(till, _)| *till).collect()
+    }
+
+    pub(super) fn require_reports(&self) -> Result<(), Refusal> {
+        let awaited = Vec::from_iter(self.awaited().iter().map(TillId::to_string));
+        ensure(awaited.is_empty(), Refusal::TillsAwaited(awaited.join(", ")))
+    }
+
+    /// The till has reported, or a manager says that it has sold nothing since the backup.
+    pub fn stop_awaiting(&mut self, till: TillId) {
+        if self.machines.get(&till).is_some_and(|machine| machine.is_awaited) {
+            self.machines.or_insert(till, Machine::default).is_awaited = false;
+        }
+    }
+
+    /// Returns false if the change no longer fits.
+    pub(crate) fn redo(&mut self, change: VenueChange, now: Now) -> bool {
+        self.is_redoing = true;
+        let is_done = match change {
+            VenueChange::Setup(setup) => self.put_setup(*setup, now).is_ok(),
+            VenueChange::Hall { id, design } => {
+                usize::from(id) <= self.halls.len() + 1 && self.put_hall(Some(id), *design, now).is_ok()
+            }
+            VenueChange::Session { id, session } => self.put_session_back(id, session, now),
+            VenueChange::Booked(booking) => self.book_again(booking, now),
+            VenueChange::BookingCancelled(id) => self.cancel_booking(id, "", now).is_ok(),
+            VenueChange::Marked { session, mut seats, mark: Some(mark) } => {
+                seats.retain(|seat| self.slot((session, *seat)) == Slot::default());
+                self.mark(session, &seats, &mark, "", now).is_ok()
+            }
+            VenueChange::Marked { session, seats, mark: None } => {
+                self.unmark(session, &seats, "", now);
+                true
+            }
+            VenueChange::TicketBlocked { id, is_blocked } => self.block_ticket(id, is_blocked).is_ok(),
+            VenueChange::TicketExcused { id, by } => self.excuse(id, &by, now).is_ok(),
+            VenueChange::MachineRecognised { till, key } => {
+                self.recognise(till, key, now);
+                self.machines.or_insert(till, Machine::default).is_awaited = true;
+                true
+            }
+            VenueChange::Scanned { grant, scan, is_recalled } => {
+                self.change_usage(grant, is_recalled, |usage| usage.add(scan));
+                true
+            }
+            VenueChange::Reported { till, fact } => {
+                self.take_fact(till, fact, now);
+                true
+            }
+        };
+        self.is_redoing = false;
+        is_done
+    }
+
+    fn put_session_back(&mut self, id: SessionId, session: Session, now: Now) -> bool {
+        self.counters.session = self.counters.session.max(id);
+        let overlaps = |it: &Session| {
+            !it.is_cancelled && it.hall == session.hall && it.starts < session.ends && session.starts < it.ends
+        };
+        let is_new = !self.sessions.contains_key(&id);
+        if is_new && (!self.halls.contains_key(&session.hall) || self.sessions.values().any(overlaps)) {
+            return false;
+        }
+        self.sessions.insert(id, session);
+        self.publish(now);
+        if is_new {
+            self.seat_sold_tickets(id..=id, now);
+        }
+        true
+    }
+
+    fn book_again(&mut self, mut booking: Booking, now: Now) -> bool {
+        self.counters.booking = self.counters.booking.max(booking.number);
+        if self.booking(booking.id).is_ok() {
+            return true;
+        }
+        let count = booking.tickets.len();
+        let is_free = |slot: Slot| {
+            !matches!(slot.taker, Some(Taker::Ticket(_))) && matches!(slot.mark, None | Some(Mark::Quota(_)))
+        };
+        booking.tickets.retain(|ticket| ticket.place().is_some_and(|seat| self.check_seat(seat, is_free).is_ok()));
+        if booking.tickets.is_empty() || self.bookings.contains_key(&booking.number) {
+            return false;
+        }
+        let is_whole = booking.tickets.len() == count;
+        self.put_booking(booking, now);
+        is_whole
+    }
+
+    /// The seat that a ticket is for. After a restore its session may be gone, or may have been planned again under
+    /// another number. One that is gone comes back without prices, so that it sells nothing until a manager has seen it.
+    pub(super) fn seat_of(&mut self, ticket: &Ticket, now: Now) -> Option<SeatRef> {
+        let (id, _) = ticket.place()?;
+        if !self.sessions.contains_key(&id) && now.naive_local() < ticket.grant.until {
+            let session = Session {
+                show: ticket.title.clone(),
+                hall: ticket.grant.hall,
+                starts: ticket.starts,
+                ends: ticket.grant.until,
+                scale: String::new(),
+                series: String::new(),
+                is_cancelled: false,
+            };
+            self.put_session_back(id, session, now);
+        }
+        self.known_seat_of(ticket)
+    }
+
+    pub(super) fn known_seat_of(&self, ticket: &Ticket) -> Option<SeatRef> {
+        let (id, seat) = ticket.place()?;
+        let is_same = |it: &Session| it.hall == ticket.grant.hall && it.starts == ticket.starts;
+        let planned_again = || self.sessions.iter().find(|(_, it)| is_same(it) && !it.is_cancelled).map(|(id, _)| *id);
+        let id = Some(id).filter(|id| self.sessions.get(id).is_some_and(is_same)).or_else(planned_again)?;
+        self.session(id).ok()?.1.seat(seat).map(|_| (id, seat))
+    }
+
+    /// Gives these new sessions the tickets that were reported while their hall was missing.
+    pub(super) fn seat_sold_tickets(&mut self, sessions: std::ops::RangeInclusive<SessionId>, now: Now) {
+        let live = self.tickets.values().filter(|sold| sold.refunded_by.is_none());
+        let seats = live.filter_map(|sold| Some((self.known_seat_of(&sold.ticket)?, sold.ticket.grant.id)));
+        for (seat, id) in Vec::from_iter(seats.filter(|(seat, _)| sessions.contains(&seat.0))) {
+            self.put(seat, Slot { mark: None, taker: Some(Taker::Ticket(id)) }, "", now);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! The trail: what was done at a server lately, apart from the documents that links deliver again.
+//!
+//! Copies of it outlive a restore. An action that a copy has and the restored database lacks is done again if it says
+//! how, and is otherwise listed for people to enter again.
+
+use sea_orm::{ConnectionTrait, DbErr};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use uuid::Uuid;
+
+/// An action must fit a request of the link. A larger one is kept without its [`Redo`].
+pub const ACTION_BYTES_MAX: usize = 256 * 1024;
+const TEXT_CHARS_MAX: usize = 2_000;
+
+/// Nodes read the actions of their earlier versions, so fields may only be added, with defaults.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Action {
+    /// Ids sort by time.
+    pub id: String,
+    /// By the machine's clock.
+    pub at_ms: i64,
+    /// It is empty for a command or for the node itself.
+    pub who: String,
+    /// "items", "stock" and so on. It is empty for bookkeeping, which people are not shown.
+    pub area: String,
+    /// "added", "posted" and so on.
+    pub verb: String,
+    pub subject: String,
+    /// What somebody needs to enter it again. It has no secrets.
+    pub details: String,
+    pub redo: Option<Redo>,
+}
+
+/// How a feature does an action again.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Redo {
+    /// Chooses the feature's handler.
+    pub kind: String,
+    /// Names what `state` replaces. The action is not redone if a later one has the same key.
+    pub key: Option<String>,
+    pub state: Value,
+}
+
+impl Redo {
+    /// For something that is safe to do again whatever has happened since.
+    pub fn step(kind: &str, state: &impl Serialize) -> Redo {
+        Redo { kind: kind.to_owned(), key: None, state: serde_json::json!(state) }
+    }
+
+    /// For the new state of a record.
+    pub fn of_record(kind: &str, key: &str, state: &impl Serialize) -> Redo {
+        Redo { key: Some(key.to_owned()), ..Redo::step(kind, state) }
+    }
+}
+
+fn shortened(text: &str) -> String {
+    let plain = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
+    plain.take(TEXT_CHARS_MAX).chain(text.chars().nth(TEXT_CHARS_MAX).map(|_| '…')).collect()
+}
+
+impl Action {
+    /// Texts are cut to 2,000 characters.
+    pub fn new(area: &str, verb: &str, subject: &str) -> Action {
+        Action {
+            id: Uuid::now_v7().simple().to_string(),
+            at_ms: chrono::Utc::now().timestamp_millis(),
+            area: area.to_owned(),
+            verb: shortened(verb),
+            subject: shortened(subject),
+            ..Action::default()
+        }
+    }
+
+    /// Bookkeeping that is redone without a word.
+    pub fn unlisted(redo: Redo) -> Action {
+        Action::new("", "", "").redone_by(redo)
+    }
+
+    #[must_use]
+    pub fn by(self, who: &str) -> Action {
+        Action { who: shortened(who), ..self }
+    }
+
+    #[must_use]
+    pub fn with_details(self, details: &str) -> Action {
+        Action { details: shortened(details), ..self }
+    }
+
+    #[must_use]
+    pub fn redone_by(self, redo: Redo) -> Action {
+        Action { redo: Some(redo), ..self }
+    }
+}
+
+/// Call it in the transaction of the action itself, or after that has been committed. Returns false if the trail has
+/// the action already.
+pub async fn write(db: &impl ConnectionTrait, action: &Action) -> Result<bool, DbErr> {
+    let mut redo = action.redo.as_ref();
+    let mut body = serde_json::json!(action).to_string();
+    if body.len() > ACTION_BYTES_MAX {
+        redo = None;
+        body = serde_json::json!(Action { redo: None, ..action.clone() }).to_string();
+    }
+    let insert = "INSERT INTO trail_action (id, kept_ms, area, redo_kind, redo_key, is_sealed, body) \
+                  VALUES ($1, $2, $3, $4, $5, FALSE, $6) ON CONFLICT DO NOTHING";
+    let values = [
+        action.id.as_str().into(),
+        chrono::Utc::now().timestamp_millis().into(),
+        action.area.as_str().into(),
+        redo.map(|redo| redo.kind.clone()).into(),
+        redo.and_then(|redo| redo.key.clone()).into(),
+        body.into(),
+    ];
+    Ok(crate::run(db, insert, values).await? > 0)
+}

@@ -1,0 +1,44 @@
+//! What a backup of this machine covers.
+
+use std::path::{Path, absolute};
+
+use backups::machine::{Machine, NodeData, NodeKind, SettingsFile};
+
+use super::{FILE_IN_FOLDER, HEAD_OFFICE_FILE, Settings};
+use crate::catering::print_node;
+use crate::nodes;
+
+impl Settings {
+    pub fn machine(&self) -> anyhow::Result<Machine> {
+        let store = &self.store;
+        let top = Path::new("");
+        let mut all = Vec::new();
+        if let Some(hq) = &self.head_office {
+            all.push(NodeData::head_office(absolute(&hq.data)?.strip_prefix(absolute(&self.data)?)?, hq.location()?));
+        }
+        if self.own_server().is_some() {
+            let kind = NodeKind::Server(self.server_location()?);
+            all.push(NodeData { name: store.to_string(), kind, file: nodes::server_file(top, store) });
+        }
+        if let Some(till) = self.own_till() {
+            let file = nodes::till_file(top, store, till.number);
+            all.push(NodeData { name: format!("{store}/{}", till.number), kind: NodeKind::Till, file });
+        }
+        if self.own_print().is_some() {
+            all.push(NodeData {
+                name: format!("{store}/print"),
+                kind: NodeKind::PrintServer,
+                file: print_node::file(top, store),
+            });
+        }
+        let mut machine = Machine::new(self.data.clone(), all);
+        machine.schedule = self.sections.get().or_else(|| self.head_office.as_ref()?.sections.get()).cloned();
+        // The first run and `join` write the settings of their folder.
+        if self.is_self_contained() {
+            let of_office = SettingsFile { name: HEAD_OFFICE_FILE, path: self.file.with_file_name(HEAD_OFFICE_FILE) };
+            machine.settings_files.push(SettingsFile { name: FILE_IN_FOLDER, path: self.file.clone() });
+            machine.settings_files.extend(self.head_office.is_some().then_some(of_office));
+        }
+        Ok(machine)
+    }
+}

@@ -1,0 +1,52 @@
+//! A head office refuses floods of passwords, oversized bodies and absurd requests, within little memory.
+
+use futures_util::future::join_all;
+use reqwest::StatusCode;
+use serde_json::json;
+
+use super::shop::Shop;
+use crate::sandbox::in_system;
+
+#[test]
+fn a_hundred_passwords_at_once_stay_within_the_lockout() {
+    in_system(async {
+        let shop = Shop::new();
+        let (hq, _store) = shop.start().await;
+        let before_mib = hq.peak_memory_mib();
+        let client = reqwest::Client::new();
+        let guess = async |number: u32| {
+            let request = client.post(format!("{}/sign-in", shop.site())).header("origin", shop.site());
+            // No proxy is trusted, so this must not make them a hundred visitors.
+            let request = request.header("x-forwarded-for", format!("192.0.2.{number}"));
+            let request = request.header("content-type", web::body::FORM_TYPE);
+            request.body(format!("name=admin&password=guess{number}")).send().await.unwrap().status()
+        };
+        let answers = join_all((0..100).map(guess)).await;
+        let count = |status| answers.iter().filter(|answer| **answer == status).count();
+        let checked = count(StatusCode::UNAUTHORIZED);
+        // On a slow machine the first waits, of one and two seconds, may end meanwhile.
+        assert!((3..=5).contains(&checked), "{answers:?}");
+        assert_eq!(count(StatusCode::TOO_MANY_REQUESTS), 100 - checked);
+        assert!(hq.peak_memory_mib() < before_mib + 100);
+    });
+}
+
+#[test]
+fn what_cannot_be_done_is_refused() {
+    in_system(async {
+        let shop = Shop::new();
+        let (hq, _store) = shop.start().await;
+        let before_mib = hq.peak_memory_mib();
+        let count = format!(r#"{{"kind":"count","store":"S1","lines":[{}{{}}]}}"#, "{},".repeat(1_500_000));
+        assert_eq!(shop.post("stock/documents", count).await.status(), StatusCode::PAYLOAD_TOO_LARGE);
+        assert!(hq.peak_memory_mib() < before_mib + 50);
+
+        let offer = json!({ "off": { "percent": "1" } });
+        let endless =
+            json!({ "name": "Far", "offer": offer, "goods": { "items": ["MILK"] }, "until": "+262142-12-31T23:59:59" });
+        assert_eq!(shop.post("promotions", endless.to_string()).await.status(), StatusCode::UNPROCESSABLE_ENTITY);
+
+        let refusal = shop.command("hq", &["node", "revoke", "S1/1"]).unwrap_err();
+        assert!(refusal.contains("S1/1"), "{refusal}");
+    });
+}
