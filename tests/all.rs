@@ -13,6 +13,7 @@ mod managing;
 mod opening;
 mod outages;
 mod own_goods;
+mod parsers;
 mod poslog;
 mod processes;
 mod promoting;

@@ -150,7 +150,7 @@ impl Plan {
     }
 
     /// The next version of this plan.
-    pub(crate) fn redesigned(&self, Design { draft, standing, names, .. }: &Design) -> Result<Plan, Mistake> {
+    pub fn redesigned(&self, Design { draft, standing, names, .. }: &Design) -> Result<Plan, Mistake> {
         let count = draft.rows.iter().map(Vec::len).sum::<usize>();
         let count = standing.iter().fold(count, |count, it| count.saturating_add(it.places as usize));
         require!(count > 0, "", "bad-no-seats");

@@ -1,0 +1,69 @@
+//! Seating plans. An input that begins with `{` is a file of pretix; any other has a drawn row on each line.
+
+use domain::validation::Mistake;
+use tickets::best::best;
+use tickets::plan::{Design, Draft, Plan, SEATS_MAX, drawn, pretix};
+
+/// Pages and the choice of seats count on coordinates within this many pixels.
+const EXTENT_MAX: i32 = 100_000;
+
+const PRETIX: &str = r##"{"name":"Small hall","categories":[{"name":"Stalls","color":"#2e9e8a"},{"name":""}],"zones":[
+{"name":"Floor","position":{"x":10,"y":1e2},"areas":[{"position":{"x":1,"y":2},"text":{"text":"Stage"}}],
+"rows":[{"row_number":"A","position":null,"seats":[
+{"seat_guid":"a1","seat_number":"1","position":{"x":0,"y":0},"category":"Stalls"},
+{"seat_guid":"a2","seat_number":"2","position":{"x":25.5,"y":0},"category":"Stalls"},
+{"seat_guid":"a2","seat_number":"3","position":{"x":125,"y":-3},"category":""}]}]},
+{"name":"Balcony","rows":[{"row_number":"B","seats":[
+{"seat_guid":"b1","seat_number":"1","position":{},"category":""}]}]}]}"##;
+
+pub(crate) fn seeds() -> Vec<Vec<u8>> {
+    let with_passages = format!("A;1;Stalls{}B;1", "\n".repeat(900));
+    let plans = [
+        PRETIX,
+        r#"{"categories":[{"name":"A"}],"zones":[{"name":"Box","rows":[{"row_number":"1","seats":[["a","1",[0,0],"A"]]}]}]}"#,
+        "1-3;1-3 _ 4-6;Stalls\n\nA;4–1;Boxes;Balcony\nB;1,2a,_,3",
+        &with_passages,
+    ];
+    plans.map(Vec::from).to_vec()
+}
+
+fn row(line: &str) -> drawn::Row {
+    let field = |at: usize| line.split(';').nth(at).unwrap_or_default().to_owned();
+    drawn::Row { row: field(0), seats: field(1), zone: field(2), section: field(3) }
+}
+
+fn read(input: &[u8]) -> Result<Draft, Mistake> {
+    if input.starts_with(b"{") {
+        return pretix::read(input).map(|(_, draft)| draft);
+    }
+    let rows: Vec<drawn::Row> = String::from_utf8_lossy(input).lines().map(row).collect();
+    drawn::draw(&rows)
+}
+
+pub(crate) fn check(input: &[u8]) {
+    let Ok(draft) = read(input) else { return };
+    let design = Design { draft, ..Design::default() };
+    let Ok(plan) = Plan::default().redesigned(&design) else { return };
+    assert!((1..=SEATS_MAX).contains(&plan.capacity()));
+    assert_eq!(plan.redesigned(&design).as_ref(), Ok(&plan), "seats keep their numbers");
+
+    let mut in_runs = plan.runs.concat();
+    in_runs.sort_unstable();
+    assert!(in_runs.into_iter().eq((0..).take(plan.seats.len())), "each seat is in one run");
+    for (number, seat) in (0..).zip(&plan.seats) {
+        assert!(seat.is_drawn());
+        assert!(seat.x.abs().max(seat.y.abs()) <= EXTENT_MAX, "{seat:?} is off the plan");
+        assert_eq!(plan.zone_of(seat).colour.len(), "#rrggbb".len());
+        let name = plan.name_of(number);
+        assert!(!name.contains(char::is_control), "{name:?} cannot be printed on a ticket");
+    }
+    assert!(best(&plan, 1, |_| true, |_| true).is_some());
+}
+
+#[test]
+fn the_seeds_make_plans() {
+    for seed in seeds() {
+        let design = Design { draft: read(&seed).expect("a draft"), ..Design::default() };
+        Plan::default().redesigned(&design).expect("a plan");
+    }
+}
