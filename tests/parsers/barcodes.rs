@@ -104,3 +104,14 @@ fn check_label(text: &str) {
         Label::Number { number, .. } => assert!(text.ends_with(&number)),
     }
 }
+
+#[test]
+fn a_label_with_a_sign_in_its_value_is_not_read() {
+    for kind in [LabelKind::Weight, LabelKind::Price, LabelKind::Pieces] {
+        let rule = InStoreRule::new("25", 16, [2, 5], [7, 9], 2, kind).expect("a rule");
+        let rules = InStoreRules::new(vec![rule]);
+        assert!(rules.read("2500123000000535").is_some());
+        assert_eq!(rules.read("2500123-00000535"), None);
+        assert_eq!(rules.read("2500123+00000535"), None);
+    }
+}

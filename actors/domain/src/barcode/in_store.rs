@@ -157,7 +157,8 @@ impl InStoreRule {
         }
         let item = self.item.of(label).to_owned();
         let value: i64 = if number.is_empty() { 0 } else { number.parse().ok()? };
-        if !item.bytes().all(|byte| byte.is_ascii_digit()) {
+        // A sign would pass for a part of the number.
+        if !item.bytes().chain(number.bytes()).all(|byte| byte.is_ascii_digit()) {
             return None;
         }
         let quantity =
