@@ -73,3 +73,10 @@ fn the_seeds_are_read_and_use_every_check() {
         assert!(texts.iter().any(|text| text.contains(word)), "no seed has the check {word}");
     }
 }
+
+#[test]
+fn a_condition_that_would_be_too_long_once_stored_is_refused() {
+    let typed = format!("with{}", "\"Hot drinks\"".repeat(160));
+    assert!(typed.len() < 2_000);
+    assert_eq!(Condition::read(&typed).map_err(|mistake| mistake.key), Err("bad-length"));
+}

@@ -40,6 +40,8 @@ impl Condition {
         require!(text.chars().count() <= CHARS_MAX, "when", "bad-length", max = CHARS_MAX);
         let mut tokens = tokens(text)?.into_iter().peekable();
         let node = joined(&mut tokens, "or", 0)?;
+        // The stored text has spaces around quotes and brackets, so it may be longer, and it must be read again.
+        require!(node.to_string().chars().count() <= CHARS_MAX, "when", "bad-length", max = CHARS_MAX);
         tokens.next().map_or(Ok(Condition(node)), |token| Err(mistake!("when", "bad-condition", given = token.text)))
     }
 
