@@ -118,3 +118,11 @@ fn nothing_of_the_seeds_is_skipped() {
         assert!(!found.records.is_empty());
     }
 }
+
+#[test]
+fn a_receipt_of_nothing_but_rounding_is_skipped() {
+    let file = report(0, &["11:A;;5;1;5", "12:A;;5;-1;-5", "38:;;;;1", "40:;1;0;;1", "55:;;;;1"]);
+    let found = read(file.as_bytes()).expect("a report");
+    assert!(found.records.is_empty());
+    assert_eq!(found.oddities, ["it adds 1.00 but has no lines; receipt 9 skipped"]);
+}

@@ -98,6 +98,7 @@ pub(crate) fn shares(receipt: &mut Receipt, total: Money) -> impl Iterator<Item 
 /// Spreads a discount over the lines; one below zero raises them. Their VAT stays as stated.
 pub(crate) fn take_off(receipt: &mut Receipt, total: Money, by: OffBy) -> anyhow::Result<()> {
     ensure!(total <= sum(receipt, |line| line.amount), "its discount of {total} is more than its lines make");
+    ensure!(total.is_zero() || live(receipt).next().is_some(), "it adds {} but has no lines", -total);
     for (line, amount) in shares(receipt, total).filter(|(_, amount)| !amount.is_zero()) {
         line.amount -= amount;
         line.discount += amount;
