@@ -67,3 +67,12 @@ fn the_seeds_make_plans() {
         Plan::default().redesigned(&design).expect("a plan");
     }
 }
+
+#[test]
+fn imported_names_lose_their_control_characters() {
+    let file = PRETIX.replace("Floor", r"Ground\nfloor\u001b").replace("Small hall", r"Small\thall");
+    let (name, draft) = pretix::read(file.as_bytes()).expect("a draft");
+    let plan = Plan::default().redesigned(&Design { draft, ..Design::default() }).expect("a plan");
+    assert_eq!(name, "Small hall");
+    assert_eq!(plan.name_of(0), "Ground floor A-1");
+}

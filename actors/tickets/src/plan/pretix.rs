@@ -78,6 +78,13 @@ fn zone(number: usize, Category { name, color }: &Category) -> Zone {
     }
 }
 
+/// Names are printed on tickets, so they must be one short line.
+fn plain_name(given: Option<&str>) -> String {
+    let line = given.unwrap_or_default().replace(char::is_control, " ");
+    let short: String = line.trim_start().chars().take(NAME_CHARS_MAX).collect();
+    short.trim_end().to_owned()
+}
+
 fn caption(section: &Section, area: &serde_json::Value) -> Option<Caption> {
     let text = area["text"]["text"].as_str().map(str::trim).filter(|text| is_plain(text, NAME_CHARS_MAX))?;
     let at = |value: &serde_json::Value| Position::deserialize(&value["position"]).ok();
@@ -99,7 +106,7 @@ pub fn read(bytes: &[u8]) -> Result<(String, Draft), Mistake> {
     let (mut ids, mut labels, mut spots) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
     let mut warnings: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for section in &file.zones {
-        let name: String = section.name.iter().flat_map(|it| it.trim().chars()).take(NAME_CHARS_MAX).collect();
+        let name = plain_name(section.name.as_deref());
         let at = place_in(&mut draft.sections, |it| *it == name, || name.clone()) as u16;
         draft.captions.extend(section.areas.iter().flatten().filter_map(|area| caption(section, area)));
         for row in &section.rows {
@@ -138,5 +145,5 @@ pub fn read(bytes: &[u8]) -> Result<(String, Draft), Mistake> {
         draft.warnings.push((key.to_owned(), names));
     }
     draft.captions.truncate(CAPTIONS_MAX);
-    Ok((file.name.unwrap_or_default().trim().chars().take(NAME_CHARS_MAX).collect(), draft))
+    Ok((plain_name(file.name.as_deref()), draft))
 }
