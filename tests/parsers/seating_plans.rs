@@ -76,3 +76,9 @@ fn imported_names_lose_their_control_characters() {
     assert_eq!(name, "Small hall");
     assert_eq!(plan.name_of(0), "Ground floor A-1");
 }
+
+#[test]
+fn passages_cannot_push_a_row_off_the_plan() {
+    let drawing = format!("A;1;Stalls{}B;1", "\n".repeat(4_000));
+    assert_eq!(read(drawing.as_bytes()).map_err(|mistake| mistake.key), Err("bad-many-seats"));
+}

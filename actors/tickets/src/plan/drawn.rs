@@ -4,7 +4,7 @@ use domain::validation::{Mistake, is_plain};
 use domain::{mistake, require};
 use serde::{Deserialize, Serialize};
 
-use super::{Caption, Draft, NAME_CHARS_MAX, SEATS_MAX, Seat, Zone, place_in};
+use super::{Caption, Draft, EXTENT_MAX, NAME_CHARS_MAX, SEATS_MAX, Seat, Zone, place_in};
 
 const PITCH: i32 = 26;
 const ROW_PITCH: i32 = 30;
@@ -49,6 +49,8 @@ pub fn draw(rows: &[Row]) -> Result<Draft, Mistake> {
             line += 1;
             count += places.len();
             require!(count <= SEATS_MAX && draft.rows.len() < ROWS_MAX, "", "bad-many-seats", max = SEATS_MAX);
+            // Passages have no seats and are not rows, but they take room.
+            require!(line * ROW_PITCH <= EXTENT_MAX, "", "bad-many-seats", max = SEATS_MAX);
             if row.is_empty() {
                 continue;
             }
