@@ -399,3 +399,15 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
     }
     seeds
 }
+
+#[test]
+fn atol_sums_that_could_overflow_are_refused() {
+    let answer = r#"{"results":[{"status":"ready","result":{"shiftTotals":{
+        "cashDrawer":{"sum":0},"income":{"sum":0},"outcome":{"sum":0},
+        "receipts":{"sell":{"count":1,"payments":{"cash":SUM,"credit":SUM}},"sellReturn":{"count":0}}}}}]}"#;
+    let totals = |sum| fiscal::atol::answers::totals(answer.replace("SUM", sum).as_bytes());
+    assert!(totals("9999999999.99").is_ok());
+    for sum in ["90000000000000000", "-90000000000000000"] {
+        assert!(matches!(totals(sum), Err(fiscal::FiscalError::Protocol { .. })), "{sum}");
+    }
+}

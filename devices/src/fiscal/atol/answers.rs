@@ -16,6 +16,8 @@ use crate::fiscal::{
 
 /// The most results of one request.
 const RESULTS_MAX: usize = 4;
+/// Six bytes, as in the registers of Shtrih. A larger sum is damaged, and adding it to others could overflow.
+const KOPECKS_MAX: u64 = (1 << 48) - 1;
 
 /// The outcome of one task, and the data that it returns.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -210,7 +212,11 @@ pub(crate) struct Sum(pub(crate) Money);
 
 impl<'de> Deserialize<'de> for Sum {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Sum, D::Error> {
-        Number::deserialize(deserializer)?.to_string().parse().map(Sum).map_err(D::Error::custom)
+        let sum: Money = Number::deserialize(deserializer)?.to_string().parse().map_err(D::Error::custom)?;
+        if sum.minor().unsigned_abs() > KOPECKS_MAX {
+            return Err(D::Error::custom("a sum is too large"));
+        }
+        Ok(Sum(sum))
     }
 }
 
