@@ -25,7 +25,7 @@ use devices::sim::escpos::PrinterHandle;
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleSettings};
 use devices::sim::scale::Platform;
 use devices::sim::shtrih::EmulatorHandle;
-use devices::sim::zvt::TerminalHandle;
+use devices::sim::zvt::{TerminalHandle, TerminalSettings};
 use devices::terminal::{self, Cancel, PaymentTerminal, TerminalOperation, TerminalRequest};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
@@ -44,13 +44,21 @@ const PATIENCE: Duration = Duration::from_secs(7 * 24 * 3_600);
 
 const PRICE: Money = Money::from_minor(17_980);
 const ROUBLE: u16 = 643;
+const EURO: u16 = 978;
 const PLU: u32 = 5;
 const MARK: &str = "0104601234567893215jcmHzLmkdPML\u{1d}938p9E";
+/// A web server may answer like this, though our emulator never does.
+const CHUNKED: &[u8] =
+    b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 201 Created\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n";
 
 #[derive(Clone, Copy)]
 enum Device {
     Fiscal(&'static fiscal::FiscalProtocol),
-    Terminal(&'static terminal::TerminalProtocol),
+    /// The currency decides the code page of its slips.
+    Terminal {
+        protocol: &'static terminal::TerminalProtocol,
+        currency: u16,
+    },
     LabelScale(&'static label_scale::LabelScaleProtocol),
     Scale(&'static scale::ScaleProtocol),
     Printer(&'static printer::PrinterProtocol),
@@ -61,17 +69,18 @@ impl Device {
     fn all() -> Vec<Device> {
         let mut all = vec![Device::Scanner];
         all.extend(fiscal::all().iter().map(Device::Fiscal));
-        all.extend(terminal::all().iter().map(Device::Terminal));
+        all.extend(terminal::all().iter().map(|protocol| Device::Terminal { protocol, currency: ROUBLE }));
         all.extend(label_scale::all().iter().map(Device::LabelScale));
         all.extend(scale::all().iter().map(Device::Scale));
         all.extend(printer::all().iter().map(Device::Printer));
+        all.extend(terminal::all().iter().map(|protocol| Device::Terminal { protocol, currency: EURO }));
         all
     }
 
     fn name(self) -> &'static str {
         match self {
             Device::Fiscal(protocol) => protocol.name,
-            Device::Terminal(protocol) => protocol.name,
+            Device::Terminal { protocol, .. } => protocol.name,
             Device::LabelScale(protocol) => protocol.name,
             Device::Scale(protocol) => protocol.name,
             Device::Printer(protocol) => protocol.name,
@@ -83,7 +92,7 @@ impl Device {
         match self {
             Device::Fiscal(_) => 10,
             Device::LabelScale(_) => 8,
-            Device::Terminal(_) => 6,
+            Device::Terminal { .. } => 6,
             Device::Printer(_) => 2,
             Device::Scale(_) | Device::Scanner => 1,
         }
@@ -93,7 +102,10 @@ impl Device {
         match self {
             Device::Fiscal(_) if self.name() == "atol" => AtolHandle::new(Default::default()).connector(),
             Device::Fiscal(_) => EmulatorHandle::new(Default::default()).connector(),
-            Device::Terminal(_) => TerminalHandle::new(Default::default()).connector(),
+            Device::Terminal { currency, .. } => {
+                let settings = TerminalSettings { currency, text_block: currency == EURO, ..Default::default() };
+                TerminalHandle::new(settings).connector()
+            }
             Device::LabelScale(protocol) => {
                 let settings = LabelScaleSettings { clear_time: Duration::ZERO, ..Default::default() };
                 let wire = match protocol.name {
@@ -101,7 +113,12 @@ impl Device {
                     "shtrih-print-serial" => Wire::Serial,
                     _ => Wire::Tcp,
                 };
-                LabelScaleHandle::speaking(protocol, settings).connector(wire)
+                let scale = LabelScaleHandle::speaking(protocol, settings);
+                Arc::new(move || {
+                    // A label is printed whenever the scale has the article, so that there are totals to read.
+                    let _label = scale.weigh(PLU, Quantity::ONE);
+                    scale.connector(wire)()
+                })
             }
             Device::Scale(protocol) => {
                 let platform = Platform::new();
@@ -117,7 +134,7 @@ impl Device {
     async fn work(self, job: u8, connector: Connector) -> bool {
         match self {
             Device::Fiscal(protocol) => fiscal_job((protocol.driver)(connector, Default::default()), job).await,
-            Device::Terminal(protocol) => terminal_job((protocol.driver)(connector, ROUBLE), job).await,
+            Device::Terminal { protocol, currency } => terminal_job((protocol.driver)(connector, currency), job).await,
             Device::LabelScale(protocol) => label_job((protocol.driver)(connector, Default::default()), job).await,
             Device::Scale(protocol) => scale_job((protocol.driver)(connector)).await,
             Device::Printer(protocol) => printer_job((protocol.driver)(connector), job).await,
@@ -358,6 +375,9 @@ fn play(input: &[u8]) -> bool {
 
 pub(crate) fn check(input: &[u8]) {
     play(input);
+    // Records of Massa-K have a second checksum inside the frame, so few changed ones get through the driver.
+    massak_vpm::record::article(input);
+    massak_vpm::record::total(input);
 }
 
 /// Adds a recorded answer to an input.
@@ -365,7 +385,7 @@ fn put_answer(device: Device, answer: &Answer, input: &mut Vec<u8>) {
     let mut flags = SEALED | answer.after_sends;
     let mut rest = answer.bytes.as_slice();
     // A terminal sends several packets at once, and each has its own length to be corrected.
-    while let (Device::Terminal(_), [_, _, length, data @ ..]) = (device, rest)
+    while let (Device::Terminal { .. }, [_, _, length, data @ ..]) = (device, rest)
         && usize::from(*length) < data.len()
     {
         let (packet, next) = rest.split_at(3 + usize::from(*length));
@@ -379,6 +399,9 @@ fn put_answer(device: Device, answer: &Answer, input: &mut Vec<u8>) {
 pub(crate) fn seeds() -> Vec<Vec<u8>> {
     let mut seeds = Vec::new();
     for (number, device) in (0..).zip(Device::all()) {
+        if device.name() == "atol" {
+            seeds.push([&[number, 0, 1], CHUNKED].concat());
+        }
         let emulator = device.emulator();
         for job in 0..device.jobs() {
             let tape = Tape::default();
