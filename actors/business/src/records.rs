@@ -68,11 +68,22 @@ impl Records {
     }
 
     pub async fn put_store(&self, who: &str, store: &StoreRecord) -> Result<(), RecordError> {
+        let change = self.store_change(store).await?;
+        Ok(self.publish_lasting(who, to_body(store), change).await?)
+    }
+
+    /// For a store that only follows a change of the business. A restore takes back both, so that they still agree.
+    pub(crate) async fn put_following_store(&self, who: &str, store: &StoreRecord) -> Result<(), RecordError> {
+        let change = self.store_change(store).await?;
+        Ok(self.publish(who, to_body(store), change).await?)
+    }
+
+    async fn store_change(&self, store: &StoreRecord) -> Result<Change, RecordError> {
         let directory = self.latest().await?;
         check_store(store, &directory)?;
         let before = json(&directory.stores.get(&store.code));
         let change = Change::between(BUSINESS, &StoreRecord::key(&store.code), &before, &json(store));
-        Ok(self.publish(who, to_body(store), Change { store: store.code.to_string(), ..change }).await?)
+        Ok(Change { store: store.code.to_string(), ..change })
     }
 
     pub async fn put_till(&self, who: &str, till: &TillRecord) -> Result<(), RecordError> {
@@ -80,7 +91,7 @@ impl Records {
         check_till(till, &directory)?;
         let before = json(&directory.tills.get(&till.address()));
         let change = Change::between(BUSINESS, &TillRecord::key(&till.address()), &before, &json(till));
-        Ok(self.publish(who, to_body(till), Change { store: till.store.to_string(), ..change }).await?)
+        Ok(self.publish_lasting(who, to_body(till), Change { store: till.store.to_string(), ..change }).await?)
     }
 
     /// Logs something that was done to a store or till without changing its record. `key` is that of the record.
@@ -98,14 +109,17 @@ impl Records {
         Ok(self.cache.current())
     }
 
+    /// A restore does this change again, because the records of stores and tills say which are closed or revoked.
+    async fn publish_lasting(&self, who: &str, body: Vec<u8>, change: Change) -> Result<(), DbErr> {
+        let redo = redo(BUSINESS, &change.subject, Some(&body));
+        self.publish(who, body, change.redone_by(redo)).await
+    }
+
     /// The subject of `change` is the key of the row.
     async fn publish(&self, who: &str, body: Vec<u8>, change: Change) -> Result<(), DbErr> {
         if change.fields.is_empty() {
             return Ok(());
         }
-        // The records of stores and tills say which are closed or revoked.
-        let redo = (change.subject != Business::KEY).then(|| redo(BUSINESS, &change.subject, Some(&body)));
-        let change = Change { redo, ..change };
         let transaction = self.database.begin().await?;
         datasets::put(&transaction, BUSINESS, vec![(change.subject.clone(), body)]).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
