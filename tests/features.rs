@@ -116,7 +116,10 @@ fn a_mistake_in_the_section_of_a_feature_is_refused_by_name() {
     let folder = tempfile::tempdir().unwrap();
     for (section, reason) in [
         ("[large_receipts]\nabov = \"1\"", "[large_receipts]: unknown field `abov`, expected `above`"),
-        ("[large_reciepts]\nabove = \"1\"", "`accounts_port`, `exchange`, `dispatch`, `access`, `large_receipts`"),
+        (
+            "[large_reciepts]\nabove = \"1\"",
+            "`accounts_port`, `exchange`, `dispatch`, `access`, `backup`, `large_receipts`",
+        ),
         ("[accounts_port]\nlisten = \"127.0.0.1:0\"\ntoken = \"short\"", "use at least 16 random characters"),
     ] {
         let refusal = settings(folder.path(), section).unwrap_err();

@@ -4,7 +4,7 @@
 
 use migrations::database::Database;
 use migrations::writes::Writes;
-use migrations::{AccountsMigrator, backup, m20261126_accounts};
+use migrations::{AccountsMigrator, m20261126_accounts};
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement, Value};
 use sea_orm_migration::{MigrationName, MigrationTrait, MigratorTrait, SchemaManager, async_trait};
 

@@ -27,7 +27,7 @@ use link::transport::memory::MemoryHub;
 use link::uplink::{SetLine, Status};
 use messages::v1::catalogue::Role;
 use messages::v1::licence::NextShift;
-use messages::v1::till::{Counted, ItemChoice, TillCommand, TillReply};
+use messages::v1::till::{Answer, Counted, ItemChoice, TillCommand, TillReply};
 use migrations::database::Location;
 use program::settings::Sections;
 use runtime::clock::Clock;
@@ -247,7 +247,11 @@ impl Till {
 
     pub(super) async fn open(&self, operator: &str) -> Result<TillReply, String> {
         let operator = OperatorNumber(operator.to_owned());
-        self.ask(TillCommand::OpenShift { operator, pin: PIN.to_owned(), float: PRICE }).await
+        match self.ask(TillCommand::OpenShift { operator, pin: PIN.to_owned(), float: PRICE }).await {
+            // The licence must hold even if the cashier vouches for a wrong clock.
+            Err(code) if code == "asks_clock" => self.ask(TillCommand::Answer(Answer::ClockAccepted)).await,
+            opened => opened,
+        }
     }
 
     pub(super) async fn approve(&self, operator: &str) -> Result<TillReply, String> {

@@ -85,10 +85,15 @@ fn a_backup_is_private_and_a_damaged_or_foreign_one_changes_nothing() {
         let shop = Shop::new();
         let (hq, _store) = shop.start().await;
         fs::create_dir_all(shop.path("hq/reports/1")).unwrap();
-        fs::write(shop.path("hq/reports/1/sales.csv"), "1,2").unwrap();
+        fs::create_dir(shop.path("hq/replaced-1")).unwrap();
+        let left_out = ["till.log", "till.log.1", "replaced-1/hq.sqlite"];
+        for file in left_out.into_iter().chain(["reports/1/sales.csv"]) {
+            fs::write(shop.path("hq").join(file), "1,2").unwrap();
+        }
         shop.command("hq", &["backup", "copy"]).unwrap();
         shop.command("store", &["backup", "store-copy"]).unwrap();
         hq.kill();
+        assert!(left_out.iter().all(|file| !shop.path("copy").join(file).exists()));
         let mode = |path| fs::metadata(shop.path(path)).unwrap().permissions().mode() & 0o777;
         assert_eq!([mode("copy"), mode("copy/hq.sqlite")], [0o700, 0o600]);
         assert!(shop.command("hq", &["backup", "verify", "copy"]).unwrap().contains("is whole"));
@@ -100,7 +105,10 @@ fn a_backup_is_private_and_a_damaged_or_foreign_one_changes_nothing() {
             let refusal = shop.command("hq", command).unwrap_err();
             assert!(refusal.contains("sales.csv is missing or has changed"), "{refusal}");
         }
-        assert!(!shop.path("hq/replaced-1").exists());
+        assert!(!shop.path("hq/replaced-2").exists());
+
+        fs::write(shop.path("copy/reports/1/sales.csv"), "1,2").unwrap();
+        assert!(shop.command("hq", &["restore", "copy"]).unwrap().contains("replaced-2"));
     });
 }
 

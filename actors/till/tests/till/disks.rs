@@ -209,7 +209,7 @@ fn a_clock_that_was_ahead_is_trusted_again_by_an_administrator() {
         assert_eq!(counter.refused(open("8", "4321")).await, "clock_set_back");
         assert!(matches!(
             counter.ask(open("1", "1111")).await,
-            Err(TillError::Asks(Ask::Clock { is_set_back: true, .. }))
+            Ok(Err(TillError::Asks(Ask::Clock { is_set_back: true, .. })))
         ));
         counter.give(TillCommand::Answer(Answer::ClockAccepted)).await;
         counter.give(sign_on("8", "4321")).await;
