@@ -189,7 +189,7 @@ fn settings_that_make_no_sense() {
         &format!("colour = 3\n{TILL}"),
         &expect![[r#"
             exit 64
-            store-node: settings node.toml: unknown field `colour`, expected one of `roles`, `product`, `hq_config`, `one_site`, `guided_setup`, `store`, `data`, `listen`, `ops_token`, `link`, `ballast_mib`, `keep_years`, `server`, `till`, `print`, `tickets`, `catalogue`, `exchange`
+            store-node: settings node.toml: unknown field `colour`, expected one of `roles`, `product`, `hq_config`, `one_site`, `guided_setup`, `store`, `data`, `listen`, `ops_token`, `link`, `ballast_mib`, `keep_years`, `server`, `till`, `print`, `tickets`, `catalogue`, `exchange`, `backup`
         "#]],
     );
     settings(
@@ -243,7 +243,7 @@ fn settings_that_make_no_sense() {
         &format!("lisen = 3\n{HQ}"),
         &expect![[r#"
             exit 64
-            hq-node: settings node.toml: unknown field `lisen`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`, `exchange`, `dispatch`, `access`
+            hq-node: settings node.toml: unknown field `lisen`, expected one of `data`, `database`, `roles`, `nats`, `listen`, `name`, `https`, `ops_token`, `admin_password`, `machines`, `stores`, `link`, `accounts_port`, `exchange`, `dispatch`, `access`, `backup`
         "#]],
     );
     let folder = folder_with(&[]);

@@ -57,6 +57,8 @@ impl StorageCheck {
     async fn check(&self) -> Result<(), String> {
         let mut last = self.last.lock().await;
         if let Some(last) = last.as_ref().filter(|last| last.at.elapsed() < RESULT_LASTS) {
+            // The database may have gone since, and asking that costs the writer nothing.
+            self.database.reader.ping().await.map_err(|error| format!("the database: {error}"))?;
             return last.result.clone();
         }
         let result = match self.disk.space() {

@@ -120,6 +120,10 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /api/v1/till-settings
         GET /api/v1/till-settings/{section}
         GET /api/v1/till-settings/{section}/{store}
+        GET /promotions
+        GET /promotions/{id}
+        GET /price-documents
+        GET /price-documents/{id}
         GET /stock
         GET /stock/item
         POST /stock/item
