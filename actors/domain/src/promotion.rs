@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::StoreId;
 use crate::require;
-use crate::validation::{Mistake, check_count, check_period, check_range, check_text};
+use crate::validation::{Mistake, check_count, check_range, check_text};
 
 pub use basket::{Article, Basket, Customer, LineFacts, Occasion};
 pub use condition::Condition;
@@ -170,7 +170,7 @@ impl Promotion {
     pub fn check(&self) -> Result<(), Mistake> {
         check_range("id", self.id, 1..=ID_MAX)?;
         check_text("name", &self.name, NAME_CHARS_MAX)?;
-        check_period(self.from, self.until)?;
+        require!(self.from.zip(self.until).is_none_or(|(from, until)| from < until), "until", "bad-period");
         check_count("stores", self.stores.len(), PLACES_MAX)?;
         check_range("priority", self.priority, 0..=PRIORITY_MAX)?;
         self.goods.check()?;

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
 use domain::prices::PriceDocument;
 use domain::promotion::{Groups, ID_MAX};
-use domain::validation::{Mistake, check_year};
+use domain::validation::{Mistake, check_period, check_year};
 use domain::{mistake, require};
 use link::bell::Bell;
 use link::datasets;
@@ -172,6 +172,8 @@ impl Book {
         record.check()?;
         if state != State::Deleted {
             let (from, until) = record.period();
+            // Only entries are held to sensible years. Tills must still read older records, and those ended "in 1970".
+            check_period(from, until)?;
             self.check_exists("from", from, &record)?;
             self.check_exists("until", until, &record)?;
         }
