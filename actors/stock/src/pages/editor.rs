@@ -106,6 +106,7 @@ pub(super) async fn sections(visit: &Visit, draft: &Document, from: usize) -> Re
     let typed_over = Some(web::forms::text(&visit.told.filled, "version")).filter(|it| !it.is_empty());
     let version = typed_over.map_or_else(|| draft.version.to_string(), str::to_owned);
     let form = Form::post("", visit.here(), buttons).fields(fields).editing(&values).hidden("version", version);
+    let form = form.hidden("asks_date", "true");
     let mut edit =
         Section::new(visit.say("edit")).note(visit.say(&format!("note-{}", word_of(&kind).replace('_', "-"))));
     edit.forms.push(form);
@@ -208,7 +209,9 @@ pub(super) async fn act(visit: &Visit) -> Answer {
         "save" => stock.save(who, read(visit, document).await?).await.map(|_| visit.here_with("done", "saved"))?,
         "post" => {
             let draft = read(visit, document).await?;
-            if is_long_ago(visit, draft.at) && visit.sent("is_date_right").is_empty() {
+            // Only the page can ask. A program that posts this form does not know the question.
+            let is_unconfirmed = !visit.sent("asks_date").is_empty() && visit.sent("is_date_right").is_empty();
+            if is_long_ago(visit, draft.at) && is_unconfirmed {
                 return Err(mistake!("at", "bad-long-ago", max = QUESTIONED_FROM_DAYS).into());
             }
             stock.enter(who, dated(draft)).await.map(|_| address_of(id, "posted"))?
