@@ -91,6 +91,7 @@ impl Handle<AskAbove> for Above {
                 Some(day) => Ok(to_body(&BusinessDay { day })),
                 None => Err(RequestError::Refused("no day".to_owned())),
             },
+            link::requests::STORE_TIME => Err(RequestError::Refused("it has no clock".to_owned())),
             PROGRAM => {
                 let software = knows.software.clone().ok_or_else(|| RequestError::Refused("not known".to_owned()));
                 software.map(String::into_bytes)
