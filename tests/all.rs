@@ -18,6 +18,7 @@ mod poslog;
 mod processes;
 mod promoting;
 mod random_shifts;
+mod restoring;
 mod sandbox;
 mod saved_files;
 mod scenarios;

@@ -78,7 +78,7 @@ async fn shows(visitor: &Visitor, path: &str, text: &str) -> String {
 }
 
 /// The text between two others.
-fn between<'a>(page: &'a str, before: &str, after: &str) -> &'a str {
+pub(crate) fn between<'a>(page: &'a str, before: &str, after: &str) -> &'a str {
     let found = page.split_once(before).and_then(|(_, rest)| rest.split_once(after));
     found.unwrap_or_else(|| panic!("no {before}…{after} in {page}")).0
 }

@@ -4,7 +4,7 @@ mod cashier;
 mod chaos;
 mod disk;
 mod drill;
-mod emulator;
+pub(crate) mod emulator;
 mod guards;
 mod joining;
 mod keys;

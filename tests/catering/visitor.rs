@@ -4,6 +4,7 @@ use domain::ids::StoreId;
 use link::settings::LinkSettings;
 use reqwest::header::{ACCEPT_LANGUAGE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
+use serde_json::Value;
 use store_node::chain::Chain;
 use store_node::nodes;
 use web::address::escaped;
@@ -69,6 +70,44 @@ impl Visitor {
         let (status, page) = (answer.status(), answer.text().await.expect("a page"));
         assert!(!status.is_server_error(), "{path}: {status} {page}");
         if status.is_client_error() { Err(page) } else { Ok(page) }
+    }
+
+    /// Posts a form that must be accepted.
+    pub(crate) async fn submit(&self, path: &str, form: &[(&str, &str)]) -> String {
+        self.post(path, form).await.unwrap_or_else(|page| {
+            let alert = page.split("role=\"alert\">").last().and_then(|rest| rest.split("</p>").next());
+            panic!("{path} refuses {form:?}: {}", alert.unwrap_or(&page))
+        })
+    }
+
+    /// `None` if the page is refused or does not exist.
+    pub(crate) async fn try_page(&self, path: &str) -> Option<String> {
+        self.ask(Method::GET, path).send().await.expect("an answer").error_for_status().ok()?.text().await.ok()
+    }
+
+    pub(crate) async fn json(&self, path: &str) -> Value {
+        serde_json::from_str(&self.page(path).await).expect("it is JSON")
+    }
+
+    pub(crate) async fn try_send_json(&self, method: Method, path: &str, body: &Value) -> anyhow::Result<Value> {
+        let request = self.ask(method, path).header("idempotency-key", uuid::Uuid::now_v7().to_string());
+        let answer = if body.is_null() { request } else { request.json(body) }.send().await?;
+        let status = answer.status();
+        let text = answer.text().await?;
+        anyhow::ensure!(status.is_success(), "{path}: {status} {text}");
+        Ok(serde_json::from_str(&text).unwrap_or_default())
+    }
+
+    pub(crate) async fn send_json(&self, method: Method, path: &str, body: &Value) -> Value {
+        self.try_send_json(method, path, body).await.expect("it is accepted")
+    }
+
+    /// Somebody else signs in at the same site, through a proxy that names the address `from`.
+    pub(crate) async fn try_password(&self, name: &str, password: &str, from: &str) -> StatusCode {
+        let other =
+            Visitor { at: self.at.clone(), language: "en", session: String::new(), client: self.client.clone() };
+        let request = other.form("/sign-in", &[("name", name), ("password", password)]);
+        request.header("x-forwarded-for", from).send().await.expect("an answer").status()
     }
 
     /// Saves printers as name, address and backup, with one route for the station of each name.

@@ -1,7 +1,6 @@
 //! Follows `deploy/BACKUPS.md` after the loss of a machine, with the commands given there, while a till sells.
 
 use std::path::Path;
-use std::process::Command;
 
 use domain::ids::TillId;
 use migrations::backup::BEFORE_UPGRADE;
@@ -10,16 +9,9 @@ use nix::sys::signal::Signal;
 use sea_orm::ConnectionTrait;
 
 use super::PATIENCE;
-use super::program::{EARLIER, binary, use_earlier};
+use super::program::{EARLIER, use_earlier};
 use super::shop::Shop;
 use crate::sandbox::{eventually, in_system};
-
-fn run(program: &str, args: &[&str]) -> String {
-    let output = Command::new(binary(program)).args(args).output().expect("the command runs");
-    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    assert!(output.status.success(), "{program} {args:?}: {said}");
-    said
-}
 
 /// Save the copy that an upgrade leaves next to the database file. A real upgrade from an earlier version does this
 /// itself.
@@ -45,10 +37,6 @@ fn go_back(file: &Path) {
     }
 }
 
-fn text(path: &Path) -> &str {
-    path.to_str().expect("a plain path")
-}
-
 #[test]
 fn a_lost_head_office_and_a_lost_store_are_put_back_and_agree_with_their_till() {
     in_system(async {
@@ -60,25 +48,23 @@ fn a_lost_head_office_and_a_lost_store_are_put_back_and_agree_with_their_till() 
         till.sell(1).await;
         shop.hq_has(1).await;
 
-        let programs = [("hq-node", "hq"), ("store-node", "store")];
-        let copy = |name: &str| shop.path(&format!("{name}-copy"));
-        let settings = |name: &str| shop.path(&format!("{name}.toml"));
-        for (program, name) in programs {
-            run(program, &["backup", text(&copy(name)), "--config", text(&settings(name))]);
+        for node in ["hq", "store"] {
+            shop.command(node, &["backup", &format!("{node}-copy")]).unwrap();
         }
+        let restore = |node: &str| shop.command(node, &["restore", &format!("{node}-copy")]).unwrap();
         till.sell(2).await;
         shop.hq_has(2).await;
 
         // The disk of the head office is lost, and then that of the store.
         hq.kill();
         std::fs::remove_dir_all(shop.path("hq")).expect("it is lost");
-        run("hq-node", &["restore", text(&copy("hq")), "--config", text(&settings("hq"))]);
+        restore("hq");
         let hq = shop.begin_hq();
         shop.hq_has(2).await;
 
         store.kill();
         std::fs::remove_dir_all(shop.path("store")).expect("it is lost");
-        run("store-node", &["restore", text(&copy("store")), "--config", text(&settings("store"))]);
+        restore("store");
         let store = shop.begin_store();
         till.sell(3).await;
         shop.hq_has(3).await;
@@ -89,7 +75,7 @@ fn a_lost_head_office_and_a_lost_store_are_put_back_and_agree_with_their_till() 
         let told = async || store.said().contains("the upper node stops").then_some(());
         eventually("the store hears why its line ended", PATIENCE, told).await;
         hq.kill();
-        let said = run("hq-node", &["restore", text(&copy("hq")), "--config", text(&settings("hq"))]);
+        let said = restore("hq");
         assert!(said.contains("hq/replaced-1"), "{said}");
         let hq = shop.begin_hq();
         shop.hq_has(3).await;

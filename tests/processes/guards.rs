@@ -46,7 +46,7 @@ fn what_cannot_be_done_is_refused() {
             json!({ "name": "Far", "offer": offer, "goods": { "items": ["MILK"] }, "until": "+262142-12-31T23:59:59" });
         assert_eq!(shop.post("promotions", endless.to_string()).await.status(), StatusCode::UNPROCESSABLE_ENTITY);
 
-        let refusal = shop.command("hq", &["node", "revoke", "S1/1"]).unwrap_err();
+        let refusal = shop.command("hq", &["node", "revoke", "S1/1"]).unwrap_err().message;
         assert!(refusal.contains("S1/1"), "{refusal}");
     });
 }

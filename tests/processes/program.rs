@@ -52,6 +52,23 @@ pub(crate) fn free_port() -> u16 {
         .expect("one of so many ports is free")
 }
 
+/// A command has ended with an error.
+#[derive(Debug)]
+pub(crate) struct CommandFailure {
+    pub(crate) message: String,
+}
+
+/// Runs a command to its end, and returns its standard output.
+pub(crate) fn output_of(command: &mut Command) -> Result<String, CommandFailure> {
+    let output = command.output().expect("the command runs");
+    let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
+    if output.status.success() {
+        Ok(text(&output.stdout))
+    } else {
+        Err(CommandFailure { message: text(&output.stderr) })
+    }
+}
+
 /// A running program.
 #[derive(Debug)]
 pub(crate) struct Program {
@@ -117,6 +134,17 @@ impl Program {
     /// `kill -9`.
     pub(crate) fn kill(mut self) {
         self.end();
+    }
+
+    /// Sends the signal, and waits for the end.
+    pub(crate) async fn end_by(mut self, signal: Signal) {
+        self.signal(signal);
+        let ended = async {
+            while self.is_running() {
+                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+            }
+        };
+        tokio::time::timeout(super::PATIENCE, ended).await.expect("it ends in time");
     }
 
     pub(crate) fn said(&self) -> String {

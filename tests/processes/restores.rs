@@ -98,11 +98,11 @@ fn a_backup_is_private_and_a_damaged_or_foreign_one_changes_nothing() {
         assert_eq!([mode("copy"), mode("copy/hq.sqlite")], [0o700, 0o600]);
         assert!(shop.command("hq", &["backup", "verify", "copy"]).unwrap().contains("is whole"));
 
-        let refusal = shop.command("hq", &["restore", "store-copy"]).unwrap_err();
+        let refusal = shop.command("hq", &["restore", "store-copy"]).unwrap_err().message;
         assert!(refusal.contains("it is a backup of \"S1\""), "{refusal}");
         fs::write(shop.path("copy/reports/1/sales.csv"), "1,3").unwrap();
         for command in [&["restore", "copy"][..], &["backup", "verify", "copy"]] {
-            let refusal = shop.command("hq", command).unwrap_err();
+            let refusal = shop.command("hq", command).unwrap_err().message;
             assert!(refusal.contains("sales.csv is missing or has changed"), "{refusal}");
         }
         assert!(!shop.path("hq/replaced-2").exists());

@@ -17,7 +17,7 @@ use till::SagaStep;
 use super::PATIENCE;
 use super::emulator::Emulator;
 use super::office::nats_server;
-use super::program::{Program, binary, free_port};
+use super::program::{CommandFailure, Program, binary, free_port, output_of};
 use super::terminal::Terminal;
 use crate::sandbox::eventually;
 
@@ -217,13 +217,11 @@ impl Shop {
         request.header("content-type", "application/json").body(body).send().await.expect("the head office answers")
     }
 
-    /// Runs a command of the node "hq" or "store". Both results are what it printed.
-    pub(crate) fn command(&self, node: &str, args: &[&str]) -> Result<String, String> {
+    /// Runs a command of the node "hq" or "store".
+    pub(crate) fn command(&self, node: &str, args: &[&str]) -> Result<String, CommandFailure> {
         let mut command = Command::new(binary(&format!("{node}-node")));
         command.args(args).arg("--config").arg(self.path(&format!("{node}.toml"))).current_dir(self.folder.path());
-        let output = command.output().expect("the command runs");
-        let printed = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-        if output.status.success() { Ok(printed) } else { Err(printed) }
+        output_of(&mut command)
     }
 
     /// Send something to the head office's API.

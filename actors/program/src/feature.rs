@@ -119,9 +119,8 @@ impl Host {
                 *pages = grow(self, node, &links)?;
             }
         }
-        let observed = |(pages, recovery): (Option<Pages>, &Recovery)| {
-            Some(pages?.observed(self.trail.observer(recovery.area), recovery.own_routes))
-        };
+        let observed =
+            |(pages, recovery): (Option<Pages>, &Recovery)| Some(pages?.observed(self.trail.observer(*recovery)));
         let pages = pages.into_iter().zip(&self.recoveries).filter_map(observed);
         let pages = pages.chain([web::openapi::pages(), web::ops::menu_entry()]).collect();
         Ok((links, Site::new(name, self.clock.clone(), pages).with_directory(self.directory.subscribe())))

@@ -27,6 +27,8 @@ pub const RESTORED_FILE: &str = "RESTORED";
 const WAITING_MAX: usize = 50_000;
 /// Actions are gathered for this long, so that a rush of them costs few commits.
 const GATHER_FOR: std::time::Duration = std::time::Duration::from_millis(100);
+/// A gate or a web shop must get its answer even while a long import holds the trail's database.
+const ANSWER_HELD_MAX: std::time::Duration = std::time::Duration::from_secs(1);
 
 /// What a restore means for a feature. The page Backups shows each topic by its text `topic-…`.
 #[derive(Clone, Copy, Debug)]
@@ -120,7 +122,7 @@ impl RestoreSteps {
 }
 
 /// Writes the trail for features that commit to another database and must not wait for this one. A process that is
-/// killed may miss the actions of its last tenth of a second. Clones share their state.
+/// killed may miss what tills did in its last tenth of a second. Clones share their state.
 #[derive(Clone)]
 pub struct TrailWriter {
     database: Database,
@@ -145,10 +147,23 @@ impl TrailWriter {
         self.noted.ring();
     }
 
-    /// Notes accepted requests under `area`.
-    pub(crate) fn observer(&self, area: &'static str) -> Observer {
+    /// Notes the accepted requests of a feature, and holds each answer until the trail has what the request did.
+    pub(crate) fn observer(&self, recovery: Recovery) -> Observer {
         let trail = self.clone();
-        Arc::new(move |request| trail.note(action_of(area, &request)))
+        Arc::new(move |request| {
+            if !recovery.own_routes.iter().any(|own| request.path.starts_with(own)) {
+                trail.note(action_of(recovery.area, &request));
+            }
+            trail.clone().catch_up().boxed()
+        })
+    }
+
+    async fn catch_up(self) {
+        if !self.waiting().is_empty() {
+            // It is a task of its own, because the deadline must not cut a transaction short.
+            let writing = tokio::spawn(async move { self.flush_or_log().await });
+            tokio::time::timeout(ANSWER_HELD_MAX, writing).await.ok();
+        }
     }
 
     /// Writes what waits. After an error it still waits.

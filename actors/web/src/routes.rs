@@ -9,6 +9,7 @@ use actix_web::guard::fn_guard;
 use actix_web::middleware::{Next, from_fn};
 use actix_web::{Error, HttpMessage, HttpRequest, Route, web};
 use domain::ids::StoreId;
+use futures_util::future::BoxFuture;
 
 use crate::doors::Visitor;
 use crate::forms::Filled;
@@ -103,14 +104,15 @@ pub struct Accepted {
     pub form: Filled,
 }
 
-pub type Observer = Arc<dyn Fn(Accepted) + Send + Sync>;
+/// The request is answered once the future has ended.
+pub type Observer = Arc<dyn Fn(Accepted) -> BoxFuture<'static, ()> + Send + Sync>;
 
 async fn observe(observer: Observer, request: ServiceRequest, next: Next<BoxBody>) -> Result<ServiceResponse, Error> {
     let answer = next.call(request).await?;
     if answer.status().is_success() || answer.status().is_redirection() {
         let request = answer.request();
         let who = request.extensions().get::<Visitor>().map(|visitor| visitor.name.clone()).unwrap_or_default();
-        observer(Accepted { who, path: request.path().to_owned(), form: crate::body::first_fields(request) });
+        observer(Accepted { who, path: request.path().to_owned(), form: crate::body::first_fields(request) }).await;
     }
     Ok(answer)
 }

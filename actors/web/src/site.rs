@@ -124,8 +124,7 @@ pub struct Pages {
     figures: Option<FigureSource>,
     description: Option<&'static str>,
     observer: Option<Observer>,
-    /// The beginnings of the paths that `observer` does not hear of.
-    unobserved: &'static [&'static str],
+
     origin: Option<StoreOrigin>,
 }
 
@@ -156,7 +155,7 @@ impl Pages {
             figures: None,
             description: None,
             observer: None,
-            unobserved: &[],
+
             origin: None,
         }
     }
@@ -171,10 +170,10 @@ impl Pages {
         Reach::of(is_for_stores, self.origin.as_ref()).admits(stores)
     }
 
-    /// Tells `observer` of every accepted request that is not a GET, unless its path begins with one of `unobserved`.
+    /// Tells `observer` of every accepted request that is not a GET.
     #[must_use]
-    pub fn observed(self, observer: Observer, unobserved: &'static [&'static str]) -> Pages {
-        Pages { observer: Some(observer), unobserved, ..self }
+    pub fn observed(self, observer: Observer) -> Pages {
+        Pages { observer: Some(observer), ..self }
     }
 
     /// The operations and schemas of the feature's `/api` routes, as a part of an OpenAPI document.
@@ -350,9 +349,8 @@ impl Site {
         for feature in self.features.iter() {
             for mut route in (feature.routes)().into_iter().filter(|route| self.is_served(feature, route.path)) {
                 route.origin = feature.origin.clone();
-                let is_observed =
-                    route.method != "GET" && !feature.unobserved.iter().any(|it| route.path.starts_with(it));
-                route.observer = feature.observer.clone().filter(|_| is_observed);
+
+                route.observer = feature.observer.clone().filter(|_| route.method != "GET");
                 routes.push(route);
             }
         }

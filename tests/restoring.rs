@@ -1,0 +1,108 @@
+//! A company with a shop, a restaurant and a venue does random things, is backed up at a random moment, goes on, and has
+//! a random node restored. Nothing may be lost or revived without a word.
+//!
+//! Servers are processes, used through pages, REST and commands. Tills get the commands that screens and scripts send.
+//! `OPENSTORE_RESTORE_SEEDS` sets the number of seeds.
+
+mod back_office;
+mod checks;
+mod company;
+mod counter;
+mod history;
+mod people;
+mod trade;
+mod webhooks;
+
+use rand::rngs::StdRng;
+use rand::seq::{IndexedRandom, SliceRandom};
+use rand::{RngExt, SeedableRng};
+use strum::VariantArray;
+
+use self::company::{Company, Mishap, Node, Server, Storage};
+use self::history::{Action, Trial};
+use crate::effort;
+use crate::sandbox::in_system;
+
+/// Each kind of action is done once, and so many more are drawn.
+const EXTRA_ACTIONS: usize = 12;
+
+const NODES: [Node; 9] = [
+    Node::Server(Server::HeadOffice),
+    Node::Server(Server::HeadOffice),
+    Node::Server(Server::HeadOffice),
+    Node::Server(Server::Shop),
+    Node::Server(Server::Restaurant),
+    Node::Server(Server::Venue),
+    Node::Till(Server::Shop),
+    Node::Till(Server::Restaurant),
+    Node::Till(Server::Venue),
+];
+
+struct Story<'a> {
+    before_backup: &'a [Action],
+    after_backup: &'a [Action],
+    restored: Node,
+    mishap: Mishap,
+}
+
+async fn play(storage: Storage, random: StdRng, story: Story<'_>) {
+    let mut trial = Trial::begin(Company::open(storage).await, random).await;
+    trial.act(story.before_backup).await;
+    trial.back_up(story.restored);
+    trial.act(story.after_backup).await;
+    trial.company.restore(story.restored, story.mishap).await;
+    trial.check(story.restored).await;
+    trial.company.close().await;
+}
+
+fn play_seeds(storage: Storage, count: u64) {
+    let first = effort::first_seed();
+    for seed in first..first + effort::setting("OPENSTORE_RESTORE_SEEDS").unwrap_or(count) {
+        let mut random = StdRng::seed_from_u64(seed);
+        let mut actions = Action::VARIANTS.to_vec();
+        actions.extend((0..EXTRA_ACTIONS).filter_map(|_| Action::VARIANTS.choose(&mut random)));
+        actions.shuffle(&mut random);
+        let (before_backup, after_backup) = actions.split_at(random.random_range(0..actions.len()));
+        // Tills have no PostgreSQL.
+        let nodes =
+            Vec::from_iter(NODES.into_iter().filter(|it| storage == Storage::Files || matches!(it, Node::Server(_))));
+        let restored = *nodes.choose(&mut random).expect("there are nodes");
+        let mishap = *Mishap::VARIANTS.choose(&mut random).expect("there are mishaps");
+        println!("seed {seed}: {restored:?}, {mishap:?}, {} actions after the backup", after_backup.len());
+        in_system(play(storage, random, Story { before_backup, after_backup, restored, mishap }));
+    }
+}
+
+#[test]
+fn random_restores_on_sqlite() {
+    play_seeds(Storage::Files, effort::share(2, 200));
+}
+
+#[test]
+#[ignore = "needs OPENSTORE_TEST_POSTGRES"]
+fn random_restores_on_postgres() {
+    play_seeds(Storage::Postgres, effort::share(1, 20));
+}
+
+fn play_case(server: Server, before_backup: &[Action], after_backup: &[Action]) {
+    let story = Story { before_backup, after_backup, restored: Node::Server(server), mishap: Mishap::Killed };
+    in_system(play(Storage::Files, StdRng::seed_from_u64(1), story));
+}
+
+#[test]
+fn tills_forget_a_lost_first_promotion_and_a_wallet_keeps_its_payment() {
+    use Action::*;
+    let later = [Promote, ChangePrice, PublishPrices, Sell, Deliver, DismissCashier, BlockCard, PayOnTheWeb];
+    play_case(Server::HeadOffice, &[AddCashier, AddCustomer], &later);
+}
+
+#[test]
+fn seats_of_a_session_that_was_planned_after_the_backup_stay_taken() {
+    use Action::*;
+    play_case(Server::Venue, &[], &[PlanSession, SellSeat, SellSeat, Admit, Reserve]);
+}
+
+#[test]
+fn a_stolen_till_stays_out_after_its_store_is_restored() {
+    play_case(Server::Shop, &[Action::EnrolTill], &[Action::RevokeTill]);
+}
