@@ -34,3 +34,4 @@ mod tidy;
 mod time_zones;
 mod trade_days;
 mod units;
+mod webhooks;

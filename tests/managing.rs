@@ -1,5 +1,6 @@
 //! What the managers of a chain see and do: nodes and alarms, people and changes, reports, mail, and the interface.
 
+mod failures;
 mod interface;
 mod nodes;
 mod paging;
@@ -69,7 +70,7 @@ async fn status(visitor: &Visitor, path: &str) -> u16 {
 }
 
 /// The page, once it has this text.
-async fn shows(visitor: &Visitor, path: &str, text: &str) -> String {
+pub(crate) async fn shows(visitor: &Visitor, path: &str, text: &str) -> String {
     until(&format!("{path} shows {text}"), async || {
         let page = visitor.ask(Method::GET, path).send().await.ok()?.text().await.ok()?;
         page.contains(text).then_some(page)
@@ -78,7 +79,7 @@ async fn shows(visitor: &Visitor, path: &str, text: &str) -> String {
 }
 
 /// The text between two others.
-pub(crate) fn between<'a>(page: &'a str, before: &str, after: &str) -> &'a str {
+fn between<'a>(page: &'a str, before: &str, after: &str) -> &'a str {
     let found = page.split_once(before).and_then(|(_, rest)| rest.split_once(after));
     found.unwrap_or_else(|| panic!("no {before}…{after} in {page}")).0
 }

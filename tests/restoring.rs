@@ -10,8 +10,8 @@ mod company;
 mod counter;
 mod history;
 mod people;
+mod slips;
 mod trade;
-mod webhooks;
 
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
@@ -42,7 +42,8 @@ struct Story<'a> {
     before_backup: &'a [Action],
     after_backup: &'a [Action],
     restored: Node,
-    mishap: Mishap,
+    /// The node is restored after each of them, from the same backup.
+    mishaps: &'a [Mishap],
 }
 
 async fn play(storage: Storage, random: StdRng, story: Story<'_>) {
@@ -50,7 +51,9 @@ async fn play(storage: Storage, random: StdRng, story: Story<'_>) {
     trial.act(story.before_backup).await;
     trial.back_up(story.restored);
     trial.act(story.after_backup).await;
-    trial.company.restore(story.restored, story.mishap).await;
+    for mishap in story.mishaps {
+        trial.company.restore(story.restored, *mishap).await;
+    }
     trial.check(story.restored).await;
     trial.company.close().await;
 }
@@ -67,9 +70,10 @@ fn play_seeds(storage: Storage, count: u64) {
         let nodes =
             Vec::from_iter(NODES.into_iter().filter(|it| storage == Storage::Files || matches!(it, Node::Server(_))));
         let restored = *nodes.choose(&mut random).expect("there are nodes");
-        let mishap = *Mishap::VARIANTS.choose(&mut random).expect("there are mishaps");
-        println!("seed {seed}: {restored:?}, {mishap:?}, {} actions after the backup", after_backup.len());
-        in_system(play(storage, random, Story { before_backup, after_backup, restored, mishap }));
+        let restores = if random.random_ratio(1, 5) { 2 } else { 1 };
+        let mishaps = &Vec::from_iter((0..restores).filter_map(|_| Mishap::VARIANTS.choose(&mut random).copied()));
+        println!("seed {seed}: {restored:?}, {mishaps:?}, {} actions after the backup", after_backup.len());
+        in_system(play(storage, random, Story { before_backup, after_backup, restored, mishaps }));
     }
 }
 
@@ -85,14 +89,15 @@ fn random_restores_on_postgres() {
 }
 
 fn play_case(server: Server, before_backup: &[Action], after_backup: &[Action]) {
-    let story = Story { before_backup, after_backup, restored: Node::Server(server), mishap: Mishap::Killed };
+    let story = Story { before_backup, after_backup, restored: Node::Server(server), mishaps: &[Mishap::Killed] };
     in_system(play(Storage::Files, StdRng::seed_from_u64(1), story));
 }
 
 #[test]
 fn tills_forget_a_lost_first_promotion_and_a_wallet_keeps_its_payment() {
     use Action::*;
-    let later = [Promote, ChangePrice, PublishPrices, Sell, Deliver, DismissCashier, BlockCard, PayOnTheWeb];
+    let later =
+        [Promote, ChangePrice, PublishPrices, Sell, Deliver, IssueGiftCards, DismissCashier, BlockCard, PayOnTheWeb];
     play_case(Server::HeadOffice, &[AddCashier, AddCustomer], &later);
 }
 
@@ -104,5 +109,11 @@ fn seats_of_a_session_that_was_planned_after_the_backup_stay_taken() {
 
 #[test]
 fn a_stolen_till_stays_out_after_its_store_is_restored() {
-    play_case(Server::Shop, &[Action::EnrolTill], &[Action::RevokeTill]);
+    play_case(Server::Shop, &[Action::RevokeTill, Action::EnrolTill], &[Action::RevokeTill]);
+}
+
+#[test]
+fn a_restored_kitchen_screen_has_what_is_still_to_be_cooked() {
+    use Action::*;
+    play_case(Server::Restaurant, &[OrderByPhone], &[OrderByPhone, CookDish, PayOrder]);
 }

@@ -169,6 +169,15 @@ fn failures_are_handled_not_unwrapped() {
 }
 
 #[test]
+fn bodies_are_read_within_their_limits() {
+    none(lines(
+        |source| source.path.contains("/src/"),
+        |line| line.code.contains("actix_web::") && (has_word(&line.code, "Json") || has_word(&line.code, "Form")),
+        "parses a body before its values are counted; use the extractors of web::body",
+    ));
+}
+
+#[test]
 fn money_and_quantity_know_no_floats() {
     const EXACT: &[&str] = &["actors/domain/src/", "actors/messages/src/", "actors/till/src/"];
     none(lines(

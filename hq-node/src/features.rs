@@ -91,6 +91,7 @@ fn trade(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
         host.tree.child(backoffice::voids::backfill(host.database.clone()));
         host.tree.child(backoffice::summing::old_cashiers(host.database.clone()));
         host.tree.child(backoffice::summing::chain(host.database.clone()));
+        host.tree.child(backoffice::abandoned_shifts::watch(host));
     }
     let (reader, clock, now) = (host.database.reader.clone(), host.clock.clone(), ground.trade.subscribe());
     Ok(Some(backoffice::pages::pages(Trade { reader, clock, now, compare: Some(links.reference()) })))

@@ -7,13 +7,13 @@ use serde_json::{Map, Value, json};
 use uuid::Uuid;
 
 use crate::bulk::{self, Shape};
-use crate::trail::{self, Action, Redo};
+use crate::trail::{self, Action, Logged, Redo};
 
 /// Stands for a value whose name ends in `_hash`.
 pub const HIDDEN: &str = "••••";
 
 /// Of the changes of one call, the trail lists this many and counts the rest.
-const LISTED_MAX: usize = 50;
+pub const LISTED_MAX: usize = 50;
 
 #[derive(Clone, Debug, Default)]
 pub struct Change {
@@ -30,6 +30,8 @@ pub struct Change {
     pub fields: Map<String, Value>,
     /// How a restore does it again. It goes to the trail alone, so it may hold what the log hides.
     pub redo: Option<Redo>,
+    /// Further fields for the trail alone, which somebody needs to enter the record again.
+    pub trail_fields: Map<String, Value>,
 }
 
 impl Change {
@@ -47,7 +49,7 @@ impl Change {
         };
         let name = after["name"].as_str().or(before["name"].as_str()).unwrap_or_default().to_owned();
         let fields = names.filter(|name| before[name] != after[name]).map(field).collect();
-        Change { area, subject: subject.to_owned(), name, store: String::new(), action, fields, redo: None }
+        Change { area, subject: subject.to_owned(), name, action, fields, ..Change::default() }
     }
 
     #[must_use]
@@ -57,10 +59,13 @@ impl Change {
 
     fn as_action(&self, who: &str) -> Action {
         let subject = format!("{} {}", self.subject, self.name);
-        let details =
-            Vec::from_iter(self.fields.iter().filter_map(|(name, values)| described(name, values))).join("; ");
-        let action = Action::new(self.area, self.action, subject.trim()).by(who).with_details(&details);
-        Action { redo: self.redo.clone(), ..action }
+        let action = Action::new(self.area, self.action, subject.trim()).by(who);
+        let logged = || Logged { subject: self.subject.clone(), name: self.name.clone(), store: self.store.clone() };
+        Action {
+            redo: self.redo.clone(),
+            logged: self.redo.is_some().then(logged),
+            ..action.with_fields(&self.fields).with_fields(&self.trail_fields)
+        }
     }
 
     /// The same for a record with a list `stores`. The change is a store's if that was its only one, before and after.
@@ -72,19 +77,16 @@ impl Change {
     }
 }
 
-/// Says "price: 3.49 → 4.99", or nothing for a field that was empty and still is.
-fn described(name: &str, values: &Value) -> Option<String> {
-    let plain = |value: &Value| match value {
-        Value::Null => String::new(),
-        Value::String(text) => text.clone(),
-        other => other.to_string().replace('"', "").trim_matches(['[', ']']).to_owned(),
-    };
-    match (plain(&values[0]).as_str(), plain(&values[1]).as_str()) {
-        ("", "") => None,
-        ("", new) => Some(format!("{name}: {new}")),
-        (old, "") => Some(format!("{name}: {old} → –")),
-        (old, new) => Some(format!("{name}: {old} → {new}")),
-    }
+/// Puts an action that was redone after a restore back into the log, if it was there.
+pub async fn write_again(db: &impl sea_orm::ConnectionTrait, action: &Action) -> Result<(), DbErr> {
+    let Some(Logged { subject, name, store }) = &action.logged else { return Ok(()) };
+    let insert = "INSERT INTO change_log (id, at_ms, who, area, subject, name, store, action, fields) \
+                  VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT DO NOTHING";
+    let fields = json!(action.fields).to_string();
+    let texts = [&action.who, &action.area, subject, name, store, &action.verb, &fields];
+    let values =
+        [(&action.id).into(), action.at_ms.into()].into_iter().chain(texts.map(|text| crate::storable(text.into())));
+    crate::run(db, insert, Vec::from_iter(values)).await.map(drop)
 }
 
 /// Writes to the log and to the trail. A change in which nothing differs is left out. `who` is empty for a command or a

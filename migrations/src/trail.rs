@@ -5,12 +5,16 @@
 
 use sea_orm::{ConnectionTrait, DbErr};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::value::{RawValue, to_raw_value};
+use serde_json::{Map, Value};
 use uuid::Uuid;
 
-/// An action must fit a request of the link. A larger one is kept without its [`Redo`].
+/// An action must fit a request of the link. A larger one is kept without its fields, or without its [`Redo`].
 pub const ACTION_BYTES_MAX: usize = 256 * 1024;
 const TEXT_CHARS_MAX: usize = 2_000;
+const LIST_ITEMS_MAX: usize = 200;
+/// The kind of [`Redo`] of an action that has left nothing but its entry in the log of changes.
+pub const LOG_ONLY: &str = "log_only";
 
 /// Nodes read the actions of their earlier versions, so fields may only be added, with defaults.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -29,7 +33,21 @@ pub struct Action {
     pub subject: String,
     /// What somebody needs to enter it again. It has no secrets.
     pub details: String,
+    /// The same by field, each with its old and its new value.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    pub fields: Map<String, Value>,
+    /// An action that was in the log of changes goes there again when it is redone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logged: Option<Logged>,
     pub redo: Option<Redo>,
+}
+
+/// The columns of the log of changes that an [`Action`] does not have.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Logged {
+    pub subject: String,
+    pub name: String,
+    pub store: String,
 }
 
 /// How a feature does an action again.
@@ -39,13 +57,15 @@ pub struct Redo {
     pub kind: String,
     /// Names what `state` replaces. The action is not redone if a later one has the same key.
     pub key: Option<String>,
-    pub state: Value,
+    /// It stays text, because a tree of values takes many times the memory.
+    pub state: Box<RawValue>,
 }
 
 impl Redo {
     /// For something that is safe to do again whatever has happened since.
     pub fn step(kind: &str, state: &impl Serialize) -> Redo {
-        Redo { kind: kind.to_owned(), key: None, state: serde_json::json!(state) }
+        let state = to_raw_value(state).expect("our values have only texts as keys");
+        Redo { kind: kind.to_owned(), key: None, state }
     }
 
     /// For the new state of a record.
@@ -57,6 +77,17 @@ impl Redo {
 fn shortened(text: &str) -> String {
     let plain = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
     plain.take(TEXT_CHARS_MAX).chain(text.chars().nth(TEXT_CHARS_MAX).map(|_| '…')).collect()
+}
+
+fn abridged(value: &Value) -> Value {
+    match value {
+        Value::String(text) => shortened(text).into(),
+        Value::Array(all) => {
+            all.iter().take(LIST_ITEMS_MAX).map(abridged).chain(all.get(LIST_ITEMS_MAX).map(|_| "…".into())).collect()
+        }
+        Value::Object(fields) => fields.iter().map(|(name, value)| (name.clone(), abridged(value))).collect(),
+        other => other.clone(),
+    }
 }
 
 impl Action {
@@ -87,6 +118,30 @@ impl Action {
         Action { details: shortened(details), ..self }
     }
 
+    /// Lists are cut to 200 items.
+    #[must_use]
+    pub fn with_fields(mut self, fields: &Map<String, Value>) -> Action {
+        self.fields.extend(fields.iter().map(|(name, values)| (name.clone(), abridged(values))));
+        self
+    }
+
+    pub fn to_json(&self) -> String {
+        serde_json::to_string(self).expect("an action has only texts as keys")
+    }
+
+    /// What is too large is left out.
+    fn fitted(&self) -> Action {
+        let mut action = self.clone();
+        action.redo.take_if(|redo| redo.state.get().len() > ACTION_BYTES_MAX);
+        if action.to_json().len() > ACTION_BYTES_MAX {
+            action.fields.clear();
+        }
+        if action.to_json().len() > ACTION_BYTES_MAX {
+            action.redo = None;
+        }
+        action
+    }
+
     #[must_use]
     pub fn redone_by(self, redo: Redo) -> Action {
         Action { redo: Some(redo), ..self }
@@ -96,12 +151,12 @@ impl Action {
 /// Call it in the transaction of the action itself, or after that has been committed. Returns false if the trail has
 /// the action already.
 pub async fn write(db: &impl ConnectionTrait, action: &Action) -> Result<bool, DbErr> {
-    let mut redo = action.redo.as_ref();
-    let mut body = serde_json::json!(action).to_string();
-    if body.len() > ACTION_BYTES_MAX {
-        redo = None;
-        body = serde_json::json!(Action { redo: None, ..action.clone() }).to_string();
+    let mut body = action.to_json();
+    let fitted = (body.len() > ACTION_BYTES_MAX).then(|| action.fitted());
+    if let Some(fitted) = &fitted {
+        body = fitted.to_json();
     }
+    let redo = fitted.as_ref().unwrap_or(action).redo.as_ref();
     let insert = "INSERT INTO trail_action (id, kept_ms, area, redo_kind, redo_key, is_sealed, body) \
                   VALUES ($1, $2, $3, $4, $5, FALSE, $6) ON CONFLICT DO NOTHING";
     let values = [

@@ -82,7 +82,7 @@ pub(crate) fn restaurant(host: &mut Host, ground: &Ground) -> Grown {
             async move { remote.deliver(deliver).await }.boxed()
         }),
         None => {
-            let grow = || print::tree::grow(&mut host.tree, queue, &host.clock, Place::Server);
+            let grow = || print::tree::grow_at_store(host, queue);
             let spooler: ActorRef<Deliver> = print_server.get_or_init(grow).spooler.reference();
             Arc::new(move |deliver| {
                 let spooler = spooler.clone();

@@ -105,6 +105,7 @@ pub async fn till(
     tree.group("sales", Strategy::OneForOne);
     let (views, raw) = till::views();
     let participants = participants(store.clone(), desk.clone(), office.clone());
+    let is_turned_out = settings.is_turned_out.clone();
     let outfit = Outfit { settings, language, device: device.clone(), counter: counter.clone(), display, scanner };
     let ports = TillPorts {
         database: database.clone(),
@@ -139,7 +140,7 @@ pub async fn till(
     let (shown, seen) = watch::channel(Arc::new(Window::blank(store, number)));
     let (show, link) = (till.reference(), uplink.reference());
     let (message, told) = watch::channel(None);
-    let window = Window { told, show, link, raw, shown, clock, licence: licence.clone(), line: None };
+    let window = Window { told, show, link, raw, shown, clock, licence: licence.clone(), line: None, is_turned_out };
     tree.child(ChildSpec::of("screen/window", "window", move || window.clone()));
     // A broken display does not stop anybody.
     if has_display {

@@ -4,6 +4,7 @@
 //! both are asked again.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use actix::Message;
@@ -58,6 +59,8 @@ pub struct Window {
     pub licence: Option<Keeper>,
     /// None until the line has reported its state.
     pub line: Option<UplinkStatus>,
+    /// The till reads it, and only a new connection takes it back.
+    pub(crate) is_turned_out: Arc<AtomicBool>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -202,6 +205,9 @@ impl Handle<Seen> for Window {
 
 impl Handle<Line> for Window {
     async fn handle(&mut self, Line(line): Line, _: &Scope<Window>) {
+        if let Some(line) = line.as_ref().filter(|line| line.connected || line.is_turned_out()) {
+            self.is_turned_out.store(!line.connected, Ordering::Relaxed);
+        }
         self.line = line.or_else(|| self.line.take());
         let seen = self.raw.borrow().clone();
         if let Some(view) = seen {

@@ -144,3 +144,47 @@ fn a_price_change_is_logged_with_before_and_after_and_undone_down_to_the_till() 
         shop.close().await;
     });
 }
+
+#[test]
+fn a_required_second_factor_must_be_set_up_first_and_a_recovery_code_is_good_once() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let own = user(&mut shop, "own", Role::HqAnalyst, &[]).await;
+        shop.visitor("admin").await.submit("/users/second-factor", &[("required", "true")]).await;
+        assert_eq!(status(&own, "/sales").await, 303);
+        let key = between(&own.page("/me").await, "name=\"secret\" value=\"", "\"").to_owned();
+        let first_code = code(&BASE32_NOPAD.decode(key.as_bytes()).unwrap(), Clock::system().now_ms());
+        own.submit("/me", &[("do", "factor_on"), ("secret", &key), ("current", PASSWORD), ("code", &first_code)]).await;
+        assert_eq!(status(&own, "/sales").await, 200);
+        let codes = own.submit("/me", &[("do", "recovery_codes"), ("current", PASSWORD)]).await;
+        let form = [("name", "own"), ("password", PASSWORD), ("code", between(&codes, "<dd>", "</dd>"))];
+        assert!(own.post("/sign-in", &form).await.is_ok());
+        assert!(own.post("/sign-in", &form).await.is_err());
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_customers_data_is_exported_however_the_phone_was_typed_and_then_leaves_the_pages() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let admin = shop.visitor("admin").await;
+        let customer = [("do", "add"), ("name", "МАР’ЯНА"), ("card", "7000000001"), ("phone", "+44 7700 900789")];
+        admin.submit("/accounts", &customer).await;
+        let sale = r#"{"do":"card","number":"07700900789"}
+            {"do":"sell","code":"MILK"}
+            {"do":"pay","tender":"cash","amount":"89.90"}"#;
+        shop.run(sale).await;
+        assert_eq!(json(&admin, "/api/v1/changes?text=мар'яна").await["changes"][0]["name"], "МАР’ЯНА");
+        let address = "/api/accounts/customers/7000000001/personal-data";
+        assert!(admin.page(address).await.contains("S1/1-1"));
+        admin.send_json(Method::DELETE, address, &json!(null)).await;
+        super::shows(&admin, "/nodes/journal?node=S1%2F1", "…0789").await;
+        for path in ["/accounts", "/accounts/1", "/changes", "/receipts/S1/1/1", "/nodes/journal?node=S1%2F1"] {
+            let page = admin.page(path).await;
+            assert!(!page.contains("ЯНА") && !page.contains("7700900789"), "{path}: {page}");
+        }
+        assert_eq!(json(&admin, "/api/v1/reports/sales?by=store&format=json").await[0]["sales"], "89.90");
+        shop.close().await;
+    });
+}

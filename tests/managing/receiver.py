@@ -26,7 +26,10 @@ class Inbox:
     async def handle_DATA(self, server, session, envelope):
         mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
         files = {part.get_filename(): part.get_payload(decode=True).decode("utf-8-sig") for part in mail.iter_attachments()}
-        tell(to=envelope.rcpt_tos, subject=str(mail["subject"]), text=mail.get_body().get_content(), files=files)
+        if "nobody@example.com" in envelope.rcpt_tos:
+            return "550 No such mailbox"
+        text = mail.get_body().get_content()
+        tell(to=envelope.rcpt_tos, subject=str(mail["subject"]), text=text, files=files, greeting=session.host_name)
         return "250 OK"
 
 

@@ -14,8 +14,7 @@ use crate::catering::cafe::until;
 use crate::processes::program::{Program, free_port};
 use crate::promoting::shop::Shop;
 use crate::sandbox::in_system;
-
-const SECRET: &str = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYX";
+use crate::webhooks::SECRET;
 
 #[test]
 fn schedules_and_periods_cross_the_ends_of_months() {
@@ -109,6 +108,11 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
         let text = got("buyer@example.com").await["text"].to_string();
         assert!(text.contains("Milk") && text.contains("170,00"), "{text}");
 
+        send("buyer@пример.испытание").await.expect("it is queued");
+        let greeting = got("buyer@xn--e1afmkfd.xn--80akhbyknj4f").await["greeting"].to_string();
+        assert!(greeting.contains('.') && !greeting.contains('['), "{greeting}");
+        send("nobody@example.com").await.expect("it is queued");
+        shows(&admin, "/api/v1/alarms", "delivery_failed").await;
         let analyst = user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
         let refused = analyst.post("/receipts/S1/1/2", &[("do", "mail"), ("to", "x@example.com")]).await;
         assert!(refused.expect_err("no right").contains("mail receipts"));

@@ -4,7 +4,8 @@ use futures_util::future::join_all;
 use reqwest::StatusCode;
 use serde_json::json;
 
-use super::shop::Shop;
+use super::shop::{ADMIN_PASSWORD, Shop};
+use crate::catering::visitor::Visitor;
 use crate::sandbox::in_system;
 
 #[test]
@@ -48,5 +49,31 @@ fn what_cannot_be_done_is_refused() {
 
         let refusal = shop.command("hq", &["node", "revoke", "S1/1"]).unwrap_err().message;
         assert!(refusal.contains("S1/1"), "{refusal}");
+    });
+}
+
+#[test]
+fn the_longest_delivery_is_posted_within_five_times_its_size() {
+    in_system(async {
+        let shop = Shop::new();
+        let (hq, _store) = shop.start().await;
+        let admin = Visitor::sign_in(&shop.site(), "admin", ADMIN_PASSWORD).await.unwrap();
+        admin
+            .submit(
+                "/stock/suppliers",
+                &[("do", "supplier"), ("name", "Dairy"), ("lead_days", "2"), ("interval_days", "7")],
+            )
+            .await;
+        let line = json!({
+            "item": "MILK", "quantity": "12.000", "expected": "12.000", "price": "10.50", "invoiced": "126.00",
+            "vat": "10", "expires": "2099-06-01", "article": "DAIRY-WHOLE-MILK-1000-ML",
+        });
+        let lines = vec![line.to_string(); 100_000].join(",");
+        let delivery = format!(r#"{{"kind":"delivery","store":"S1","party":"1","state":"posted","lines":[{lines}]}}"#);
+        let allowed_mib = hq.peak_memory_mib() + ((5 * delivery.len() as u64) >> 20);
+        assert_eq!(shop.post("stock/documents", delivery).await.status(), StatusCode::OK);
+        assert!(hq.peak_memory_mib() <= allowed_mib, "{} MiB of {allowed_mib}", hq.peak_memory_mib());
+        assert_eq!(admin.json("/stock?store=S1&format=json").await[0]["quantity"], "1200000");
+        assert!(admin.page("/stock/document?id=1").await.contains("Milk"));
     });
 }

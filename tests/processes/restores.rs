@@ -75,7 +75,7 @@ fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
         assert_ne!(promote(&shop, "Another").await, lost_promotion);
         let admin = Visitor::sign_in(&shop.site(), "admin", ADMIN_PASSWORD).await.unwrap();
         let page = admin.page("/backups").await;
-        assert!(page.contains("A mistake") && page.contains(&lost_count), "{page}");
+        assert!(page.contains("A mistake") && page.contains(&lost_count) && page.contains("Items: MILK"), "{page}");
     });
 }
 
@@ -110,6 +110,31 @@ fn a_backup_is_private_and_a_damaged_or_foreign_one_changes_nothing() {
         fs::write(shop.path("copy/reports/1/sales.csv"), "1,2").unwrap();
         assert!(shop.command("hq", &["restore", "copy"]).unwrap().contains("replaced-2"));
     });
+}
+
+#[test]
+fn a_year_of_saved_reports_does_not_stop_backups() {
+    in_system(async {
+        let shop = Shop::new();
+        let _running = shop.start().await;
+        fs::create_dir_all(shop.path("hq/reports/1")).unwrap();
+        for number in 0..10_400 {
+            fs::write(shop.path(&format!("hq/reports/1/sales-{number}.xlsx")), "").unwrap();
+        }
+        shop.command("hq", &["backup", "copy"]).unwrap();
+        assert_eq!(fs::read_dir(shop.path("copy/reports/1")).unwrap().count(), 10_400);
+    });
+}
+
+#[test]
+fn every_topic_that_a_feature_declares_has_a_text() {
+    let texts = include_str!("../../actors/backups/locales/en/backups.ftl");
+    let at_office = hq_node::features::all().into_iter().map(|feature| feature.recovery);
+    for recovery in at_office.chain(store_node::features::all().into_iter().map(|feature| feature.recovery)) {
+        for topic in [recovery.comes_back, recovery.jumps, recovery.loses].concat() {
+            assert!(texts.contains(&format!("topic-{topic} = ")), "{topic}");
+        }
+    }
 }
 
 #[test]

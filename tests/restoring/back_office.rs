@@ -1,5 +1,7 @@
 //! What managers do with goods, prices, stock and settings.
 
+use std::process::Command;
+
 use chrono::{Days, Local};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -7,6 +9,7 @@ use serde_json::{Value, json};
 use super::company::Server::{HeadOffice, Shop};
 use super::history::{Action, Evidence, Grant, Offer, Trial};
 use crate::catering::cafe::until;
+use crate::processes::program::{binary, output_of};
 
 impl Trial {
     /// Returns the item's address.
@@ -138,6 +141,20 @@ impl Trial {
         let close = async || self.company.admin(Shop).post("/days", &[("day", &day)]).await.ok();
         until("the till has reported", close).await;
         self.history.expect(Shop, &day, "/days", Evidence::None);
+    }
+
+    pub(super) async fn install_licence(&mut self) {
+        let name = self.name("Licensee");
+        let key = self.company.path(&name);
+        output_of(Command::new(binary("hq-node")).args(["licence", "keygen", "--development", "--out"]).arg(&key))
+            .expect("there is a key");
+        let terms =
+            format!("--customer {name} --serial {} --seats store=20 --seats service=5 --seats show=5", self.serial);
+        let mut issue = Command::new(binary("hq-node"));
+        issue.args(["licence", "issue", "--key"]).arg(key).args(terms.split(' '));
+        let licence = output_of(&mut issue).expect("it is issued");
+        self.company.office().submit("/licence", &[("do", "install"), ("licence", &licence)]).await;
+        self.history.licensee = Some(name);
     }
 
     pub(super) async fn clear_scale(&mut self) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use messages::v1::catalogue::Item;
 use messages::v1::settings::ReceiptText;
@@ -54,6 +54,12 @@ impl Trial {
             soon(async || self.till_equals_head_office(store).await).await;
         }
         self.check_offers().await;
+        if let Some(licensee) = &self.history.licensee {
+            until("the licence", async || {
+                self.company.office().page("/licence").await.contains(licensee).then_some(())
+            })
+            .await;
+        }
         for grant in self.history.revoked.clone() {
             assert!(!self.works(&grant).await, "{grant:?} was revoked, and works");
         }
@@ -91,6 +97,12 @@ impl Trial {
                 Evidence::None => !was_at_risk || is_listed || redone.contains(&trace.name),
             };
             assert!(is_right, "{trace:?} must be either in effect or listed.\nLost: {lost}\nRedone: {redone}");
+        }
+        for grant in &self.history.revoked {
+            if let Grant::User { server, name, .. } = grant {
+                let log = self.company.admin(*server).json(&format!("/api/v1/changes?area=users&subject={name}")).await;
+                assert_eq!(log["changes"][0]["action"], "removed", "{log}");
+            }
         }
         let office = self.company.office();
         let shown = [office.page("/accounts").await, office.page("/api/v1/changes").await, lost, redone].concat();
@@ -198,6 +210,8 @@ impl Trial {
         }
         ensure!(offered.is_disjoint(taken), "one of {taken:?} is on offer");
         ensure!(offered.len() + taken.len() == SEATS * self.history.sessions.len(), "a free seat is not on offer");
+        let shown = self.kitchen_screen(&[]).await;
+        ensure!(shown == self.history.uncooked, "the kitchen has {shown:?}, not {:?}", self.history.uncooked);
         let view = self.floor();
         ensure!(
             view.is_online && view.floor.orders.keys().eq(&self.history.open_orders),
@@ -209,10 +223,12 @@ impl Trial {
 
     async fn money_is_whole(&self) -> anyhow::Result<()> {
         let office = self.company.office();
-        let webhook_ids = self.company.webhooks.ids();
+        let calls = self.company.webhooks.calls();
         for receipt in &self.history.receipts {
             let name = format!("{}/1/{}", receipt.store, receipt.sequence);
-            let ids = webhook_ids.get(&receipt.uid.to_string()).with_context(|| format!("{name} made no webhook"))?;
+            let own = calls.iter().filter(|call| call.event["data"]["uid"] == receipt.uid.to_string());
+            let ids = BTreeSet::from_iter(own.map(|call| &call.id));
+            ensure!(!ids.is_empty(), "{name} made no webhook");
             assert_eq!(ids.len(), 1, "{name} was sent under several ids");
         }
         let sales = office.json("/api/v1/reports/sales?by=store&format=json").await;
@@ -221,6 +237,9 @@ impl Trial {
             let total: domain::money::Money = own.map(|receipt| receipt.total).sum();
             let is_right = |row: &Value| row["store"] == store && row["sales"] == total.to_string();
             ensure!(rows(&sales).iter().any(is_right), "{store} has sold for {total}, and the report says {sales}");
+        }
+        for batch in &self.history.gift_batches {
+            assert_eq!(office.page(&batch.address).await, batch.file);
         }
         let wallet = office.json(&format!("/api/accounts/customers/{WALLET_CARD}/balance?wallet=prepaid")).await;
         let left = WALLET_FUNDS - self.history.spent_from_wallet;

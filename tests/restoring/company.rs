@@ -13,10 +13,10 @@ use serde_json::json;
 use strum::VariantArray;
 
 use super::counter::Till;
-use super::webhooks::Receiver;
 use crate::catering::cafe::until;
 use crate::catering::visitor::{PASSWORD, Visitor};
 use crate::processes::program::{Program, binary, free_port, output_of};
+use crate::webhooks::{Receiver, SECRET};
 
 pub(super) const PIN: &str = "4711";
 /// The items G1, G2 and so on cost 100.00. Each action that changes an item has one of its own.
@@ -137,7 +137,7 @@ impl Company {
         let settings = format!(
             "listen = {:?}\n{own}[exchange.erp]\nformat = \"csv\"\nfrom = {:?}\nsettle_ms = 0\n\
              [[dispatch.webhooks]]\nname = \"bi\"\nurl = \"http://{}/\"\nevents = [\"receipt.closed\"]\n\
-             secret = \"whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYX\"\n",
+             secret = \"{SECRET}\"\n",
             self.address(Server::HeadOffice),
             self.path("partner"),
             self.webhooks.address,

@@ -30,6 +30,7 @@ pub(super) enum Action {
     SilenceAlarm,
     CloseDay,
     ClearScale,
+    InstallLicence,
     AddUser,
     RemoveUser,
     IssueToken,
@@ -49,6 +50,7 @@ pub(super) enum Action {
     ChangeRooms,
     ChangePrinters,
     OrderByPhone,
+    CookDish,
     PayOrder,
     PlanSession,
     Reserve,
@@ -107,6 +109,12 @@ pub(super) struct Offer {
     pub(super) page: String,
 }
 
+pub(super) struct GiftBatch {
+    pub(super) address: String,
+    /// It has the numbers and the balances.
+    pub(super) file: String,
+}
+
 #[derive(Default)]
 pub(super) struct History {
     pub(super) traces: Vec<Trace>,
@@ -119,6 +127,10 @@ pub(super) struct History {
     pub(super) used_coupons: Vec<String>,
     pub(super) spent_from_wallet: Money,
     pub(super) open_orders: BTreeSet<OrderId>,
+    pub(super) uncooked: BTreeSet<String>,
+
+    pub(super) gift_batches: Vec<GiftBatch>,
+    pub(super) licensee: Option<String>,
     pub(super) sessions: Vec<SessionId>,
     pub(super) taken_seats: BTreeSet<Seat>,
     pub(super) reservations: Vec<Reservation>,
@@ -214,6 +226,7 @@ impl Trial {
             Action::SilenceAlarm => self.silence_alarm().await,
             Action::CloseDay => self.close_day().await,
             Action::ClearScale => self.clear_scale().await,
+            Action::InstallLicence => self.install_licence().await,
             Action::AddUser => self.add_user().await,
             Action::RemoveUser => self.remove_user().await,
             Action::IssueToken => self.issue_token().await,
@@ -233,6 +246,7 @@ impl Trial {
             Action::ChangeRooms => self.change_rooms().await,
             Action::ChangePrinters => self.change_printers().await,
             Action::OrderByPhone => self.order_by_phone().await,
+            Action::CookDish => self.cook_dish().await,
             Action::PayOrder => self.pay_order().await,
             Action::PlanSession => self.plan_session().await,
             Action::Reserve => self.reserve().await,

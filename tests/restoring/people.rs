@@ -1,12 +1,15 @@
 //! Users, tokens, cashiers, tills and customers are let in and shut out.
 
+use messages::v1::till::TillCommand;
 use reqwest::Method;
+use runtime::clock::Clock;
 use serde_json::{Value, json};
 
 use super::company::PIN;
 use super::company::Server::{HeadOffice, Shop};
-use super::history::{Action, Evidence, Grant, Trial};
-use crate::managing::between;
+use super::counter::Till;
+use super::history::{Action, Evidence, GiftBatch, Grant, Trial};
+use super::trade::WALLET_CARD;
 
 impl Grant {
     pub(super) fn name(&self) -> String {
@@ -53,8 +56,8 @@ impl Trial {
             .admin(server)
             .submit("/users", &[("do", "add"), ("name", &name), ("role", "store_admin")])
             .await;
-        let password =
-            between(&page, "role=\"status\">", "</p>").split(' ').next_back().expect("it is shown").to_owned();
+        let done = page.split("role=\"status\">").last().and_then(|rest| rest.split("</p>").next());
+        let password = done.and_then(|text| text.split(' ').next_back()).expect("it is shown").to_owned();
         self.history.expect_on(server, "/users", &name);
         self.history.granted.push(Grant::User { server, name, password });
     }
@@ -103,6 +106,12 @@ impl Trial {
 
     pub(super) async fn revoke_till(&mut self) {
         let Grant::Till { number } = self.revoke(Action::EnrolTill).await else { unreachable!() };
+        // The store's accounts then know the till, and must not wait for it ever after.
+        let till = Till::start(&self.company.settings_file(&format!("S1-{number}")), Clock::system()).await;
+        till.open_shift().await.expect("the shift opens");
+        till.ask(TillCommand::Customer { number: WALLET_CARD.to_owned() }).await.expect("the card is taken");
+        till.send_all().await;
+        till.kill().await;
         self.company.command(Shop.code(), &["node", "revoke", &format!("S1/{number}")]);
     }
 
@@ -140,5 +149,7 @@ impl Trial {
             [("do", "issue"), ("label", &label), ("prefix", &self.name("9")), ("count", "3"), ("value", "50.00")];
         self.company.office().submit("/accounts/gift", &form).await;
         self.history.expect_on(HeadOffice, "/accounts/gift", &label);
+        let address = format!("/accounts/gift/numbers?q={label}&format=csv");
+        self.history.gift_batches.push(GiftBatch { file: self.company.office().page(&address).await, address });
     }
 }

@@ -1,5 +1,7 @@
 //! What customers do in the shop, the restaurant and the venue.
 
+use std::collections::BTreeSet;
+
 use anyhow::Context;
 use chrono::{Local, NaiveDateTime, TimeDelta};
 use domain::money::Money;
@@ -121,9 +123,10 @@ impl Trial {
     pub(super) async fn open_restaurant(&mut self) {
         let till = self.company.till(Restaurant).node();
         until("the goods", async || till.catalogue.find("SOUP").await.ok()?.item().cloned()).await;
-        let dish = "what=SOUP,station=,course=,half=,groups=";
+        let dish = "what=SOUP,station=kitchen,course=,half=,groups=";
         save_row(self.company.admin(Restaurant), MENU, "entries", dish, &[("tab", "dishes")]).await;
         self.change_rooms().await;
+        self.change_printers().await;
     }
 
     pub(super) async fn change_rooms(&mut self) {
@@ -135,7 +138,11 @@ impl Trial {
 
     pub(super) async fn change_printers(&mut self) {
         let name = self.name("grill");
-        self.company.admin(Restaurant).save_printers(&[[&name, "", ""]]).await.expect("they are saved");
+        self.company
+            .admin(Restaurant)
+            .save_printers(&[["kitchen", "", ""], [&name, "", ""]])
+            .await
+            .expect("they are saved");
         self.history.expect_alone_on(Restaurant, "/kitchen/printers", &name);
     }
 
@@ -155,6 +162,31 @@ impl Trial {
         phone.submit("/tables", &[("order", &id), ("send", "1")]).await;
         self.history.take_number(&format!("order {} of {}", order.head.number, Local::now().date_naive()));
         self.history.open_orders.insert(order.head.id);
+        let is_new = async || self.kitchen_screen(&[]).await.into_iter().find(|it| !self.history.uncooked.contains(it));
+        let ticket = until("the kitchen has the ticket", is_new).await;
+        self.kitchen_screen(&[("seen", &ticket)]).await;
+        self.history.take_number(&ticket);
+        self.history.uncooked.insert(ticket);
+    }
+
+    /// Returns the ids of the tickets that the screen shows after these touches.
+    pub(super) async fn kitchen_screen(&self, touches: &[(&str, &str)]) -> BTreeSet<String> {
+        let cards =
+            self.company.admin(Restaurant).submit("/kitchen/screen", &[&[("name", "kitchen")], touches].concat()).await;
+        cards
+            .split(r#"name="bump" value=""#)
+            .skip(1)
+            .filter_map(|rest| rest.split('"').next())
+            .map(str::to_owned)
+            .collect()
+    }
+
+    pub(super) async fn cook_dish(&mut self) {
+        if self.history.uncooked.is_empty() {
+            self.order_by_phone().await;
+        }
+        let ticket = self.history.uncooked.pop_first().expect("there is one now");
+        self.kitchen_screen(&[("bump", &ticket)]).await;
     }
 
     pub(super) async fn pay_order(&mut self) {
@@ -225,10 +257,10 @@ impl Trial {
         self.company.till(Venue).printer.tear_off();
         self.sell_at(Venue, &seats(session, [seat.number]).code()).await;
         let printer = &self.company.till(Venue).printer;
-        let code =
-            |line: &String| Some(line.strip_prefix("[QR: ")?.strip_suffix(']')?.to_owned()).filter(|it| it.len() > 100);
+        let code = |line: &String| Some(line.strip_prefix("[QR: ")?.strip_suffix(']')?.to_owned());
         let code = until("the ticket", async || printer.paper().iter().find_map(code)).await;
-        println!("{:?}", printer.paper());
+        let number = printer.paper().into_iter().find(|line| line.starts_with("Ticket "));
+        self.history.take_number(&number.expect("it has a number"));
         code
     }
 

@@ -12,6 +12,7 @@
 //!
 //! Must never: compute a price or change a receipt.
 
+pub mod abandoned_shifts;
 pub mod answers;
 pub mod commands;
 pub mod customers;

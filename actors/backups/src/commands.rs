@@ -5,10 +5,12 @@ use std::path::{Path, PathBuf};
 use chrono::DateTime;
 use clap::Args;
 use migrations::database::Location;
+use web::differences::Wording;
 use web::texts::{Language, Words};
 
 use crate::copying::{self, Postgres, dump_file};
 use crate::machine::{HEAD_OFFICE, Machine, NodeData, NodeKind};
+use crate::manifest::Verified;
 pub use crate::restoring::WholeTill;
 use crate::restoring::{self, Salvaged};
 use crate::{TEXTS, manifest, pages};
@@ -41,13 +43,20 @@ impl BackupArgs {
     }
 }
 
-fn time(at_ms: i64) -> String {
+pub(crate) fn time(at_ms: i64) -> String {
     DateTime::from_timestamp_millis(at_ms).unwrap_or_default().format("%Y-%m-%d %H:%M:%S UTC").to_string()
 }
 
+fn count_files(backup: &Verified) -> String {
+    match backup.files.len() {
+        1 => "1 file".to_owned(),
+        count => format!("{count} files"),
+    }
+}
+
 async fn back_up(machine: &Machine, to: &Path, postgres: Postgres) -> anyhow::Result<String> {
-    let files = copying::back_up(machine, to, postgres).await?.files.len();
-    let mut report = format!("copied {files} files from {} to {}\n", machine.data.display(), to.display());
+    let files = count_files(&copying::back_up(machine, to, postgres).await?);
+    let mut report = format!("copied {files} from {} to {}\n", machine.data.display(), to.display());
     for database in machine.nodes.iter().filter_map(NodeData::location) {
         if matches!(database, Location::Postgres(_)) && postgres == Postgres::LeftOut {
             report += &format!(
@@ -64,7 +73,16 @@ async fn verify(backup: &Path) -> anyhow::Result<String> {
         Some(label) => format!("of \"{}\" from {}", label.names(), time(label.at_ms)),
         None => "of an earlier release, which wrote no hashes; sizes and databases were checked".to_owned(),
     };
-    Ok(format!("{} is whole: {} files {about}\n", backup.display(), verified.files.len()))
+    let files = count_files(&verified);
+    let lacking = verified.nodes_without_database(backup).join(", ");
+    if !lacking.is_empty() {
+        return Ok(format!(
+            "{} has {files} {about}, undamaged, but NO DATABASE of \"{lacking}\": that is on PostgreSQL, and needs \
+             a dump or an archive of its own\n",
+            backup.display()
+        ));
+    }
+    Ok(format!("{} is whole: {files} {about}\n", backup.display()))
 }
 
 /// The caller has claimed the machine's databases.
@@ -92,6 +110,10 @@ pub async fn restore(machine: &Machine, from: &Path, whole_till: WholeTill) -> a
     }
     if !restored.servers.is_empty() {
         lines.push("after the start, the page Backups has the whole list of what must be entered again".to_owned());
+        lines.push(
+            "it also names the receipts that have not come back: keep the replaced files until there are none"
+                .to_owned(),
+        );
     }
     Ok(lines.join("\n") + "\n")
 }
@@ -105,11 +127,16 @@ fn losses(node: &str, salvaged: &Salvaged) -> Vec<String> {
     }
     if *is_complete || lost_count + redone_count > 0 {
         lines.push(format!(
-            "{node}: of the later actions, {redone_count} will be done again at the start, and {lost_count} are lost"
+            "{node}: later actions that will be done again at the start: {redone_count}; that are lost: {lost_count}"
         ));
     }
     for action in lost {
-        let parts = [time(action.at_ms), pages::who(action), pages::what(&words, action), action.details.clone()];
+        let parts = [
+            time(action.at_ms),
+            pages::who(action),
+            pages::what(&words, action),
+            pages::details(Wording { words: &words, site: None }, action),
+        ];
         lines.push(format!("  {}", parts.join("  ").trim_end()));
     }
     lines.extend((*lost_count > lost.len()).then(|| format!("  and {} more", lost_count - lost.len())));

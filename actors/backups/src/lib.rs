@@ -19,6 +19,7 @@ mod losses;
 pub mod machine;
 mod manifest;
 mod pages;
+mod receipts;
 mod recovering;
 mod restoring;
 pub mod schedule;
@@ -54,7 +55,7 @@ pub const RECOVERY: Recovery = Recovery {
 pub struct Ports {
     /// It is [`machine::HEAD_OFFICE`], or the code of the store.
     pub name: String,
-    /// At a store.
+    /// A store asks its head office through this.
     pub above: Option<ActorRef<Question>>,
     /// Of a head office's several processes, one at a time makes backups and redoes actions.
     pub is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>,
@@ -86,6 +87,8 @@ pub fn grow(host: &mut Host, ports: Ports) -> Grown {
         revocations::redo(&writer, revocation).await?;
         Ok(RedoOutcome::Done)
     });
+
+    host.restore_steps.redo(migrations::trail::LOG_ONLY, async |()| Ok(RedoOutcome::Done));
 
     let trail = OwnTrail::new(host.database.clone());
     let recovering = Recovering::new(host, trail.clone(), ports.is_in_charge.clone());

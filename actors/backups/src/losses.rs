@@ -121,7 +121,7 @@ pub(crate) async fn waiting_kinds(db: &impl ConnectionTrait) -> Result<Vec<Strin
     rows(db, "SELECT DISTINCT redo_kind FROM trail_action WHERE outcome = 'waiting' ORDER BY redo_kind", []).await
 }
 
-/// The oldest hundred.
+/// Returns the oldest hundred.
 pub(crate) async fn waiting(db: &impl ConnectionTrait, kind: &str) -> Result<Vec<Action>, DbErr> {
     let select = "SELECT body FROM trail_action WHERE outcome = 'waiting' AND redo_kind = $1 ORDER BY id LIMIT 100";
     decode(rows(db, select, [kind.into()]).await?)

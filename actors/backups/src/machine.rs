@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use migrations::database::{Database, Location};
 use program::office::DATABASE_FILE;
 use program::recovery::Recovery;
-use runtime::concerns::Concerns;
+use runtime::concerns::{Concern, Concerns};
 
 use crate::schedule::Schedule;
 
@@ -60,6 +60,12 @@ pub(crate) struct RunningServer {
     pub(crate) database: Database,
     pub(crate) recoveries: Vec<Recovery>,
     pub(crate) concerns: Concerns,
+}
+
+impl RunningServer {
+    pub(crate) fn is_unreviewed(&self) -> bool {
+        self.concerns.current().contains_key(&Concern::RestoreUnreviewed)
+    }
 }
 
 /// It travels among the sections of the settings. A server that gets none makes no backups by itself.

@@ -8,8 +8,8 @@ use actix_web::HttpResponse;
 use actix_web::web::Query;
 use migrations::trail::Action;
 use runtime::clock::Clock;
-use runtime::concerns::Concern;
 use web::body::Form as Sent;
+use web::differences::{Difference, Wording};
 use web::forms::{ACTION, Filled, text};
 use web::page::{Ground, Page};
 use web::refusal::Refusal;
@@ -17,7 +17,7 @@ use web::rights::{ManageUsers, Right};
 use web::routes::{Guarded, get, post};
 use web::sheet::{Sheet, Told, seen_at};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
-use web::texts::{Texts, Words};
+use web::texts::{NOTHING, Texts, Words};
 
 use crate::machine::RunningServer;
 use crate::schedule::Scheduler;
@@ -54,9 +54,8 @@ impl Ground for Backups {
 pub(crate) fn pages(backups: Backups) -> Pages {
     let pages = Pages::new(&MENU, routes, backups.clone()).described(include_str!("../openapi.json"));
     pages.banner(move |words, visitor| {
-        let is_unreviewed =
-            |server: &RunningServer| server.concerns.current().contains_key(&Concern::RestoreUnreviewed);
-        let is_shown = visitor.may(RIGHT) && visitor.stores.is_all() && backups.servers().iter().any(is_unreviewed);
+        let is_shown =
+            visitor.may(RIGHT) && visitor.stores.is_all() && backups.servers().iter().any(RunningServer::is_unreviewed);
         is_shown.then(|| Banner { text: words.say("restored-banner"), href: PATH, is_urgent: true })
     })
 }
@@ -72,20 +71,44 @@ fn routes() -> Vec<Guarded> {
 }
 
 pub(crate) fn who(action: &Action) -> String {
-    if action.who.is_empty() { web::texts::NOTHING.to_owned() } else { action.who.clone() }
+    if action.who.is_empty() { NOTHING.to_owned() } else { action.who.clone() }
 }
 
-/// Says "Items: 1003 Coffee (changed)".
+/// Says "Items: 1003 Coffee (changed)". Of a page's address it says the last part.
 pub(crate) fn what(words: &Words, action: &Action) -> String {
-    format!("{}: {} ({})", words.word(&action.area), action.subject, words.word(&action.verb).to_lowercase())
+    let is_page = action.subject.starts_with('/') && action.area != "items";
+    let subject = match action.subject.rsplit_once('/').filter(|_| is_page) {
+        Some(("", _)) => String::new(),
+        Some((_, page)) => format!(": {}", words.word(page)),
+        None => format!(": {}", action.subject),
+    };
+    format!("{}{subject} ({})", words.word(&action.area), words.word(&action.verb).to_lowercase())
+}
+
+/// Says "Price: 3.49 → 4.99; Barcodes: 5000112637922". What was left unticked or empty in a new record is not said.
+pub(crate) fn details(wording: Wording<'_>, action: &Action) -> String {
+    let mut fields = action.fields.clone();
+    fields.retain(|name, _| !["id", ACTION].contains(&name.as_str()) && !name.ends_with("_ms"));
+    let unticked = wording.words.say("no");
+    let said = |Difference { label, before, after }| match before.as_str() {
+        NOTHING if after == NOTHING || after == unticked => None,
+        NOTHING => Some(format!("{label}: {after}")),
+        _ => Some(format!("{label}: {before} → {after}")),
+    };
+    let parts = wording.differences(&fields).into_iter().filter_map(said).chain([action.details.clone()]);
+    Vec::from_iter(parts.filter(|part| !part.is_empty())).join("; ")
 }
 
 async fn draw(page: &Admin, query: &Filled, told: Told) -> Answer {
     let mut sections = Vec::new();
+    let mut reviewed = Vec::new();
     for server in page.servers() {
-        sections.extend(restores::section(page, &server, query).await.map_err(Refusal::failed)?);
+        let place = if server.is_unreviewed() { &mut sections } else { &mut reviewed };
+        place.extend(restores::missing_receipts(page, &server).await.map_err(Refusal::failed)?);
+        place.extend(restores::section(page, &server, query).await.map_err(Refusal::failed)?);
     }
     sections.extend(scheduling::sections(page).await.map_err(Refusal::failed)?);
+    sections.extend(reviewed);
     sections.push(restores::declarations(page));
     page.draw_sheet(&page.say("menu-backups"), PATH, &Sheet { told, sections, ..Sheet::default() })
 }

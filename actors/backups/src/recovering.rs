@@ -6,7 +6,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use link::datasets::table::TableDatasets;
-use migrations::trail::Action;
+use migrations::changes;
+use migrations::trail::{Action, Logged};
 use program::feature::Host;
 use program::recovery::{Handlers, RESTORED_FILE, RedoOutcome, RestoreSteps, TrailWriter};
 use runtime::actor::{Actor, Scope};
@@ -15,8 +16,8 @@ use runtime::spec::StartError;
 
 use crate::batches::{KEPT_MS, OwnTrail};
 use crate::losses::{self, Outcome, Restore};
-use crate::now_ms;
 use crate::restoring::Notice;
+use crate::{commands, now_ms, receipts};
 
 const WORK_INTERVAL: Duration = Duration::from_secs(1);
 /// One kind of action gets this long in a round, so that a day of orders does not hold up a revocation or the start.
@@ -57,6 +58,19 @@ impl Recovering {
             let restore_ms = losses::add_restore(&transaction, now_ms(), &notice).await?;
             let actions = Notice::actions(&self.notice_file)?.filter(|action| is_own && action.at_ms > pruned_to);
             losses::add(&transaction, restore_ms, actions).await?;
+            if is_own {
+                receipts::await_again(&transaction, &notice.last_receipts).await?;
+            }
+            let logged = Logged {
+                subject: notice.backup_ms.map(commands::time).unwrap_or_default(),
+                name: String::new(),
+                store: String::new(),
+            };
+            changes::write_again(
+                &transaction,
+                &Action { logged: Some(logged), ..Action::new(crate::RECOVERY.area, "restored", "") },
+            )
+            .await?;
             transaction.commit().await?;
             std::fs::remove_file(&self.notice_file)?;
         }
@@ -77,7 +91,13 @@ impl Recovering {
             let began = Instant::now();
             while self.trail.seal().await? && began.elapsed() < TURN_MAX {}
         }
-        let is_unreviewed = restore.is_some_and(|restore| restore.reviewed_by.is_none());
+        // The alarm also lasts while anything is still to be redone, so that a recovery which is stuck is seen.
+        let is_unreviewed = match restore {
+            Some(restore) => {
+                restore.reviewed_by.is_none() || restore.count(&self.trail.database.reader, Outcome::Waiting).await? > 0
+            }
+            None => false,
+        };
         self.concerns.set(Concern::RestoreUnreviewed, is_unreviewed.then(String::new));
         Ok(())
     }
@@ -124,6 +144,9 @@ impl Recovering {
                     RedoOutcome::Lost => Outcome::Lost,
                     RedoOutcome::NotYet => return Ok(()),
                 };
+                if outcome == Outcome::Redone {
+                    changes::write_again(&database.writer, action).await?;
+                }
                 losses::settle(&database.writer, action, outcome).await?;
             }
         }

@@ -39,6 +39,9 @@ pub(crate) async fn restore(machine: &Machine, from: &Path, whole_till: WholeTil
     let backup = manifest::verify(from).await?;
     let part = part_for(machine, &backup).with_context(|| format!("{} cannot be restored here", from.display()))?;
     let files = Vec::from_iter(backup.files.iter().filter_map(|file| Some(file.strip_prefix(&part).ok()?.to_owned())));
+    if !part.as_os_str().is_empty() {
+        require_same_history(machine, backup.at_ms).await?;
+    }
     let copy = from.join(part);
     let mut spared = None;
     for node in &machine.nodes {
@@ -104,6 +107,21 @@ fn part_for(machine: &Machine, backup: &Verified) -> anyhow::Result<PathBuf> {
     }
     ensure!(folder == main.folder(), "it is a backup of {owner} with other folders than this machine's");
     Ok(PathBuf::new())
+}
+
+/// Once a whole shop has gone back past a backup, its store has written other account entries than the backup's head
+/// office knows. The two would never agree again.
+async fn require_same_history(machine: &Machine, backup_ms: i64) -> anyhow::Result<()> {
+    let Some(location) = machine.nodes.first().and_then(NodeData::location) else { return Ok(()) };
+    let Ok(database) = open_to_read(location).await else { return Ok(()) };
+    let select = "SELECT at_ms FROM node_restore WHERE backup_ms < $1 AND at_ms > $1";
+    let restores = migrations::rows::<i64>(&database, select, [backup_ms.into()]).await.unwrap_or_default();
+    database.close().await?;
+    ensure!(
+        restores.is_empty(),
+        "an older backup has been restored since this one was made. Restore the whole shop with `store-node restore`"
+    );
+    Ok(())
 }
 
 /// Refuses to replace a database that has receipts by that of another installation. Returns whether both are known to

@@ -147,11 +147,13 @@ impl Scheduler {
         }
         let interval_ms = i64::from(schedule.every_minutes) * MINUTE_MS;
         let newest_ms = self.stored(&schedule).await?.first().map_or(0, |newest| newest.at_ms);
+        // A folder that has just been chosen gets its first backup at once.
+        let has_failed = self.concerns.current().contains_key(&Concern::BackupFailed);
         let age_ms = move || (now_ms() - newest_ms).abs();
         // The probe goes on if this chore hangs on a disk that does not answer.
         self.concerns.watch(Concern::BackupOld, move || (age_ms() > 2 * interval_ms).then(String::new));
         let since_attempt_ms = (now_ms() - *self.last_attempt_ms.lock().await).abs();
-        if age_ms() >= interval_ms && since_attempt_ms >= RETRY_AFTER_MS.min(interval_ms) {
+        if age_ms() >= interval_ms && (!has_failed || since_attempt_ms >= RETRY_AFTER_MS.min(interval_ms)) {
             self.back_up().await?;
         }
         Ok(())

@@ -12,7 +12,7 @@ pub mod log;
 pub(crate) mod operators;
 mod settings;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ use migrations::database::Database;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;
-use sea_orm::DbErr;
+use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 use tokio::sync::watch;
 
@@ -139,6 +139,9 @@ impl Handle<PutBarcodeRules> for CataloguePublisher {
     }
 }
 
+/// While it is written and logged, an item is in memory five times.
+const ITEMS_AT_ONCE: usize = 1_000;
+
 enum Change {
     PutItems(Vec<Item>),
     Put(Vec<(String, Vec<u8>)>),
@@ -164,23 +167,61 @@ impl CataloguePublisher {
 
     async fn write(&self, dataset: &'static str, change: Change) -> Result<Written, DbErr> {
         let transaction = self.ports.database.begin().await?;
+        let written = match change {
+            Change::PutItems(items) if items.len() > ITEMS_AT_ONCE => {
+                self.write_many_items(&transaction, items).await?
+            }
+            change => self.write_logged(&transaction, dataset, change).await?,
+        };
+        transaction.commit().await?;
+        Ok(written)
+    }
+
+    async fn write_many_items(&self, transaction: &DatabaseTransaction, items: Vec<Item>) -> Result<Written, DbErr> {
+        let count = items.len() as u64;
+        // If a code comes twice, the last item counts.
+        let last: HashMap<_, _> = items.iter().enumerate().map(|(nth, item)| (item.code.clone(), nth)).collect();
+        let mut rest = items
+            .into_iter()
+            .enumerate()
+            .filter(|(nth, item)| last[&item.code] == *nth)
+            .map(|(_, item)| item)
+            .peekable();
+        let mut all =
+            Written { published: Published { version: 0, changed: 0, unchanged: count }, added: 0, removed: 0 };
+        while rest.peek().is_some() {
+            let part = Change::PutItems(rest.by_ref().take(ITEMS_AT_ONCE).collect());
+            let Written { published, added, .. } = self.write_logged(transaction, ITEMS, part).await?;
+            all.published.version = published.version;
+            all.published.changed += published.changed;
+            all.published.unchanged -= published.changed;
+            all.added += added;
+        }
+        Ok(all)
+    }
+
+    async fn write_logged(
+        &self,
+        transaction: &DatabaseTransaction,
+        dataset: &'static str,
+        change: Change,
+    ) -> Result<Written, DbErr> {
         let keys = match &change {
             Change::PutItems(items) => items.iter().map(|item| item.code.0.clone()).collect(),
             Change::Put(rows) => rows.iter().map(|(key, _)| key.clone()).collect(),
             Change::Remove(keys) => keys.clone(),
         };
-        let before = log::Before::read(&transaction, dataset, keys).await?;
+        let before = log::Before::read(transaction, dataset, keys).await?;
         let written = match change {
             Change::PutItems(items) => {
                 let now = self.ports.clock.now();
                 let rows = items.into_iter().map(|item| PutItem { item, now }).collect();
-                rows::put(&transaction, dataset, rows).await?
+                rows::put(transaction, dataset, rows).await?
             }
-            Change::Put(rows) => rows::put(&transaction, dataset, rows).await?,
-            Change::Remove(keys) => rows::remove(&transaction, dataset, keys).await?,
+            Change::Put(rows) => rows::put(transaction, dataset, rows).await?,
+            Change::Remove(keys) => rows::remove(transaction, dataset, keys).await?,
         };
-        before.log(&transaction, &self.who, self.ports.clock.now_ms()).await?;
-        transaction.commit().await?;
+        before.log(transaction, &self.who, self.ports.clock.now_ms()).await?;
         Ok(written)
     }
 }

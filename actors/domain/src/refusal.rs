@@ -37,10 +37,14 @@ pub enum Refusal {
     OwnApproval,
     #[error("nothing was asked")]
     NothingAsked,
-    #[error("the clock of this till is set back to {now}, and the last entry is of {last}: set it right")]
+    #[error(
+        "the clock of this till is set back to {now}, and the last entry is of {last}: set it right, or close the shift"
+    )]
     ClockSetBack { now: String, last: String },
     #[error("this till is new here, or its memory was put back: it sells when its store has told what it knows of it")]
     NotCompared,
+    #[error("this till was revoked or replaced: join it again with a new code")]
+    TurnedOut,
     #[error("a receipt does not add up")]
     DoesNotAddUp,
     #[error("this till has release {till}, its store {store}: bring the store up to date first")]

@@ -105,6 +105,10 @@ impl Watcher {
                 return true;
             }
             node.troubles.clear();
+            // The last report of a till whose store has gone can never be corrected.
+            if node.contact == crate::view::Contact::Unknown {
+                return false;
+            }
             let has_open_shift =
                 |report: &crate::wire::Report| report.till.as_ref().is_some_and(|it| it.shift.is_some());
             node.report.as_deref().is_some_and(|report| report.unsent > 0 || has_open_shift(report))

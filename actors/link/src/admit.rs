@@ -19,6 +19,7 @@ use sha2::{Digest, Sha256};
 use crate::apply::{Peer, PeerRole};
 use crate::gate::Gate;
 use crate::revocations;
+use crate::revocations::TURNED_OUT;
 
 /// Decides whether a peer may link.
 pub trait Admit: Send + Sync + 'static {
@@ -134,7 +135,7 @@ impl Admit for TokenTable {
                     tracing::error!(peer = peer.name, error = %error, "cannot look up a peer");
                     Err("the list of peers cannot be read just now: try again later".to_owned())
                 }
-                Ok(Some(row)) if row.revoked => Err(format!("\"{}\" is no longer admitted", peer.name)),
+                Ok(Some(row)) if row.revoked => Err(format!("\"{}\" {TURNED_OUT}", peer.name)),
                 Ok(Some(row)) if row.role == peer.role.as_str() && row.token_sha256 == token_hash(token) => Ok(()),
                 Ok(_) => Err(unknown(peer)),
             }

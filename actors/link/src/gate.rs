@@ -21,6 +21,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::apply::Peer;
 use crate::frame::{Auth, Challenge, Hello};
+use crate::revocations::TURNED_OUT;
 use crate::trust::authority::{Authority, UpperProof};
 use crate::trust::certificate::{self, Usage};
 use crate::trust::key::PublicKey;
@@ -149,7 +150,7 @@ impl Gate {
         let nodes = &self.0.nodes;
         if let Some(row) = nodes.find(key).await? {
             let revoked = row.revoked_ms.is_some();
-            let sentence = || Refusal::new("revoked", format!("\"{}\" is no longer admitted", peer.name));
+            let sentence = || Refusal::new("revoked", format!("\"{}\" {TURNED_OUT}", peer.name));
             return if revoked { Err(sentence()) } else { Ok(true) };
         }
         let issued = Issued { peer: peer.clone(), key, from_s, until_s };
@@ -189,7 +190,7 @@ impl Gate {
                 tracing::info!(peer = peer.name, until_s = issued.until_s, "a certificate was renewed");
                 Ok(text.into_bytes())
             }
-            Ok(false) => Err(format!("\"{}\" is no longer admitted", peer.name)),
+            Ok(false) => Err(format!("\"{}\" {TURNED_OUT}", peer.name)),
             Err(error) => Err(Refusal::from(error).sentence),
         }
     }

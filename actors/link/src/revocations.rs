@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 /// The kind of [`Redo`] whose state is a [`Revocation`].
 pub const REDO: &str = "node_revocation";
 const AREA: &str = "nodes";
+/// Every release ends its refusal of a revoked node with these words, and the node knows it by them.
+pub(crate) const TURNED_OUT: &str = "is no longer admitted";
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -87,4 +89,9 @@ pub async fn redo(db: &impl ConnectionTrait, revocation: Revocation) -> Result<(
 /// After a restore nobody knows which codes to join were used or withdrawn since the backup.
 pub async fn forget_invitations(db: &impl ConnectionTrait) -> Result<(), DbErr> {
     run(db, "DELETE FROM enrolment WHERE used_by IS NULL", []).await.map(drop)
+}
+
+pub async fn has_only_revoked_keys(db: &impl ConnectionTrait, name: &str) -> Result<bool, DbErr> {
+    let keys = rows::<Option<i64>>(db, "SELECT revoked_ms FROM node_key WHERE name = $1", [name.into()]).await?;
+    Ok(!keys.is_empty() && keys.iter().all(Option::is_some))
 }

@@ -16,6 +16,7 @@ pub mod pages;
 pub mod paper;
 mod printer;
 pub mod queue;
+mod recovery;
 pub mod remote;
 pub mod routing;
 pub mod spooler;
@@ -29,7 +30,7 @@ use web::texts::{Language, Texts, Words};
 
 pub const RECOVERY: Recovery = Recovery {
     area: "kitchen",
-    comes_back: &[],
+    comes_back: &["kitchen-tickets"],
     jumps: &[],
     loses: &["printers"],
     own_routes: &["/kitchen/screen", "/kitchen/tickets"],

@@ -87,6 +87,13 @@ impl Job {
         job
     }
 
+    /// After a restore nobody knows what became of an unfinished job. A screen shows it as a repeat, and a printer
+    /// waits for a person's decision.
+    #[must_use]
+    pub(crate) fn after_restore(self) -> Job {
+        if self.stage.is_final() { self } else { Job { attempts: ATTEMPTS_MAX, ..self.unconfirmed() } }
+    }
+
     /// The ticket that a till offers its server, and the job if the till must hold it back meanwhile. Should the server
     /// not confirm it, the till prints it after all, marked. `None` while it is being printed.
     pub fn offered(&self, now_ms: i64) -> Option<(Ticket, Option<Job>)> {

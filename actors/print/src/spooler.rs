@@ -21,6 +21,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::queue::{Down, Job, Now, Outcome, Queue, Touch};
+use crate::recovery::{RecoveryPorts, RedoJob};
 use crate::routing;
 use crate::store::Store;
 
@@ -50,6 +51,7 @@ pub(crate) struct Ports {
     /// Rung when a printer may have work.
     pub(crate) work: Bell,
     pub(crate) status: watch::Sender<Arc<Status>>,
+    pub(crate) recovery: Option<RecoveryPorts>,
 }
 
 pub struct Spooler {
@@ -124,7 +126,13 @@ fn sentence(error: DbErr) -> String {
 
 impl Spooler {
     pub(crate) async fn open(ports: Ports) -> Result<Spooler, StartError> {
-        let (queue, last_position) = ports.store.load().await.map_err(StartError::new)?;
+        let (mut queue, last_position) = ports.store.load().await.map_err(StartError::new)?;
+        if ports.recovery.as_ref().is_some_and(|recovery| recovery.notice_file.exists()) {
+            let doubtful =
+                Vec::from_iter(queue.jobs().filter(|job| !job.stage.is_final()).cloned().map(Job::after_restore));
+            ports.store.put(&doubtful, ports.clock.now_ms()).await.map_err(StartError::new)?;
+            queue.apply(doubtful, ports.clock.now_ms());
+        }
         // Unlike the numbers of the last run, for which a printer may still send a proof.
         let proof = chrono::Utc::now().timestamp_millis() as u16;
         let (down, heard) = (BTreeMap::new(), BTreeMap::new());
@@ -145,6 +153,18 @@ impl Spooler {
     }
 
     async fn commit(&mut self, jobs: Vec<Job>) -> Result<(), String> {
+        let is_news = |job: &&Job| {
+            self.queue.job(job.ticket.id).is_none_or(|known| known.stage.is_final() != job.stage.is_final())
+        };
+        let news = Vec::from_iter(jobs.iter().filter(|_| self.ports.recovery.is_some()).filter(is_news).cloned());
+        self.store(jobs).await?;
+        if let Some(recovery) = &self.ports.recovery {
+            news.iter().for_each(|job| recovery.note(job));
+        }
+        Ok(())
+    }
+
+    async fn store(&mut self, jobs: Vec<Job>) -> Result<(), String> {
         if jobs.is_empty() {
             return Ok(());
         }
@@ -267,6 +287,14 @@ impl Handle<Deliver> for Spooler {
         let states = about.iter().map(|(id, job)| (*id, self.queue.state(job, &now))).collect();
         let flagged = self.flagged(&now).take(FLAGGED_MAX).map(brief).collect();
         Ok(Delivered { is_taken, board: Board { states, flagged, flagged_count, troubles }, routing })
+    }
+}
+
+impl Handle<RedoJob> for Spooler {
+    async fn handle(&mut self, RedoJob(job): RedoJob, _: &Scope<Spooler>) -> Result<(), String> {
+        let known = self.find([job.ticket.id].into_iter()).await?.into_values().next();
+        let position = known.unwrap_or_else(|| self.new_job(job.ticket.clone())).position;
+        self.store(vec![Job { position, ..job.after_restore() }]).await
     }
 }
 

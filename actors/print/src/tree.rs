@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use link::bell::Bell;
 use migrations::database::Database;
+use program::feature::Host;
+use program::recovery::{RESTORED_FILE, RedoOutcome};
 use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
@@ -13,6 +15,7 @@ use tokio::sync::watch;
 
 pub use crate::printer::Place;
 use crate::printer::PrinterActor;
+use crate::recovery::{self, RecoveryPorts, RedoJob};
 use crate::routing::PRINTERS_MAX;
 use crate::spooler::{Ports, Spooler, Status};
 use crate::store::Store;
@@ -31,9 +34,31 @@ pub struct PrintServer {
 
 /// `database` has the schema of `PrintMigrator`.
 pub fn grow(tree: &mut Tree, database: Database, clock: &Clock, place: Place) -> PrintServer {
+    grow_children(tree, database, clock, place, None)
+}
+
+/// The same within a store server, whose trail carries the queue through a restore.
+pub fn grow_at_store(host: &mut Host, database: Database) -> PrintServer {
+    let ports = RecoveryPorts { trail: host.trail.clone(), notice_file: host.folder.join(RESTORED_FILE) };
+    let server = grow_children(&mut host.tree, database, &host.clock, Place::Server, Some(ports));
+    let spooler = server.spooler.reference();
+    host.restore_steps.redo(recovery::REDO, async move |job| {
+        spooler.ask(RedoJob(job)).await?.map_err(std::io::Error::other)?;
+        Ok(RedoOutcome::Done)
+    });
+    server
+}
+
+fn grow_children(
+    tree: &mut Tree,
+    database: Database,
+    clock: &Clock,
+    place: Place,
+    recovery: Option<RecoveryPorts>,
+) -> PrintServer {
     let (publish, status) = watch::channel(Arc::default());
     let (store, work) = (Store(database), Bell::new());
-    let ports = Ports { store: store.clone(), clock: clock.clone(), work: work.clone(), status: publish };
+    let ports = Ports { store: store.clone(), clock: clock.clone(), work: work.clone(), status: publish, recovery };
     tree.group("print", Strategy::OneForOne);
     let spooler = tree.child(ChildSpec::new("print/spooler", "spooler", move || Spooler::open(ports.clone())));
     if place == Place::Server {

@@ -30,7 +30,7 @@ use program::recovery::Recovery;
 
 pub const RECOVERY: Recovery = Recovery {
     area: "accounts",
-    comes_back: &["customers", "account-payments"],
+    comes_back: &["customers", "gift-cards", "account-payments"],
     jumps: &["customers"],
     loses: &["account-desk"],
     own_routes: &["/accounts", "/api/accounts"],

@@ -1,5 +1,6 @@
 //! What the head office's own database has about a customer, beside the account book.
 
+use domain::loyalty::phone;
 use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
@@ -11,11 +12,22 @@ use serde_json::{Value, json};
 use crate::machine::customer::Customer;
 use crate::recovery::{AREA, BLOCKS, DESK, DeskChange};
 
-/// Of one card or phone. It is two visits a day for thirteen years.
+/// An export has so many for one card or phone. That is two visits a day for thirteen years.
 pub(crate) const RECEIPTS_MAX: usize = 10_000;
 
-/// The purchases with this card or phone, newest first. The staff in them are left out: they are other people.
+/// Returns the purchases with this card or phone, however it was typed, newest first.
 pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result<Vec<Value>, DbErr> {
+    let mut purchases = Vec::new();
+    for spelling in phone::spellings(number) {
+        purchases.extend(purchases_as_typed(db, &spelling).await?);
+    }
+    purchases.sort_by(|one, other| other["at"].as_str().cmp(&one["at"].as_str()));
+    purchases.truncate(RECEIPTS_MAX);
+    Ok(purchases)
+}
+
+/// The staff are left out, because they are other people.
+async fn purchases_as_typed(db: &impl ConnectionTrait, number: &str) -> Result<Vec<Value>, DbErr> {
     let place =
         if db.get_database_backend() == DbBackend::Sqlite { "INSTR(r.body, $2)" } else { "POSITION($2 IN r.body)" };
     let select = format!(
@@ -55,8 +67,8 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
         let owner = record.owner.to_string();
         let blank = "UPDATE change_log SET name = '', fields = '{}' WHERE area = $1 AND subject = $2";
         run(&transaction, blank, [AREA.into(), (&owner).into()]).await?;
-        for card in &record.cards {
-            run(&transaction, "DELETE FROM sales_customer WHERE number = $1", [(&card.number).into()]).await?;
+        for number in record.cards.iter().flat_map(|card| phone::spellings(&card.number)) {
+            run(&transaction, "DELETE FROM sales_customer WHERE number = $1", [number.into()]).await?;
         }
         let noted = "SELECT body FROM trail_action WHERE (redo_kind IN ($1, $2) AND redo_key = $3) OR (area = $4 AND body LIKE $5)";
         let values = [DESK, BLOCKS, &owner, AREA, &format!("%\"subject\":\"{owner} %")].map(Into::into);
@@ -64,6 +76,8 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
             let mut action: Action = serde_json::from_str(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
             action.subject.clone_from(&owner);
             action.details.clear();
+            action.fields.clear();
+            action.logged.iter_mut().for_each(|logged| logged.name.clear());
             // After a restore, the customer's payments still need their wallets.
             if let Some(redo) = action.redo.as_mut().filter(|redo| redo.key.is_some()) {
                 let nameless = Customer { owner: record.owner, wallets: record.wallets.clone(), ..Customer::default() };
@@ -72,7 +86,7 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
             run(
                 &transaction,
                 "UPDATE trail_action SET body = $2 WHERE id = $1",
-                [(&action.id).into(), json!(action).to_string().into()],
+                [(&action.id).into(), action.to_json().into()],
             )
             .await?;
         }

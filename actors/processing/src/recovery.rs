@@ -11,6 +11,7 @@ use program::feature::Host;
 use program::recovery::RedoOutcome;
 use serde::{Deserialize, Serialize};
 
+use crate::desk::gift::IssuedCard;
 use crate::keeper::Door;
 use crate::machine::book::{read, space};
 use crate::machine::customer::{CardState, Customer};
@@ -31,6 +32,7 @@ pub(crate) enum DeskChange {
     Edited(Customer),
     Erased { owner: u64 },
     Asked(Asked),
+    GiftCards(Vec<IssuedCard>),
     Judged { operation: OperationId, by: OperatorNumber, allow: bool },
 }
 
@@ -45,10 +47,22 @@ impl DeskChange {
     pub(crate) fn urgent_part(&self) -> Option<Action> {
         let is_urgent = match self {
             DeskChange::Edited(it) => it.blocked || it.cards.iter().any(|card| card.state != CardState::Active),
-            DeskChange::Erased { .. } | DeskChange::Asked(_) | DeskChange::Judged { .. } => false,
+            DeskChange::Erased { .. } | DeskChange::Asked(_) | DeskChange::GiftCards(_) | DeskChange::Judged { .. } => {
+                false
+            }
         };
         is_urgent.then(|| Action::unlisted(Redo { kind: BLOCKS.to_owned(), ..self.redo() }))
     }
+}
+
+pub(crate) fn actions_of_gift_cards(who: &str, cards: &[IssuedCard]) -> Vec<Action> {
+    /// So many fit an action of the trail.
+    const CARDS_IN_ACTION: usize = 50;
+    let action = |cards: &[IssuedCard]| {
+        let subject = format!("{} × {}", cards[0].customer.name, cards.len());
+        Action::new(AREA, "issued", &subject).by(who).redone_by(DeskChange::GiftCards(cards.to_vec()).redo())
+    };
+    cards.chunks(CARDS_IN_ACTION).map(action).collect()
 }
 
 /// What the trail gets of the block that a command has written.
@@ -110,6 +124,13 @@ async fn redo(door: &Door<Root>, database: &Database, change: DeskChange) -> any
             personal_data::forget(database, &records).await?;
             door.ask(Vec::new(), move |root, _| root.erase(owner)).await?;
             RedoOutcome::Done
+        }
+        DeskChange::GiftCards(cards) => {
+            let ids = cards.iter().filter_map(|card| Some(card.load.as_ref()?.operation.line(1))).collect();
+            let is_done = door.ask(ids, move |root, now| {
+                cards.iter().filter(|card| !root.issue_again(&card.customer, card.load.as_ref(), now)).count() == 0
+            });
+            RedoOutcome::done_if(is_done.await?)
         }
         DeskChange::Asked(asked) => {
             let mut ids = vec![asked.operation.line(1)];

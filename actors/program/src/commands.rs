@@ -49,6 +49,9 @@ pub fn main(
     features: &[Commands],
     arguments: impl IntoIterator<Item = OsString>,
 ) -> ExitCode {
+    // With huge pages, every buffer that is touched takes whole steps of 2 MiB.
+    #[cfg(target_os = "linux")]
+    nix::sys::prctl::set_thp_disable(true).ok();
     let program = Command::new(name).version(env!("CARGO_PKG_VERSION")).subcommand_required(true);
     let program = features.iter().fold(program, |program, feature| (feature.add)(program));
     // Set last, because the doc comment of a feature's commands would replace it.

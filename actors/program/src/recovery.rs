@@ -18,6 +18,7 @@ use runtime::spec::StartError;
 use sea_orm::DbErr;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use serde_json::value::RawValue;
 use web::forms::{ACTION, text};
 use web::routes::{Accepted, Observer};
 
@@ -81,7 +82,7 @@ type Redoing = LocalBoxFuture<'static, anyhow::Result<RedoOutcome>>;
 #[derive(Clone, Default)]
 pub struct Handlers {
     pub prepare: Option<Rc<dyn Fn() -> Redoing>>,
-    pub redo: Option<Rc<dyn Fn(Value) -> Redoing>>,
+    pub redo: Option<Rc<dyn Fn(Box<RawValue>) -> Redoing>>,
 }
 
 /// What the features do after a restore. Each step may run more than once, and while the node is already serving.
@@ -109,7 +110,7 @@ impl RestoreSteps {
         self.0.borrow_mut().entry(kind).or_default().redo = Some(Rc::new(move |state| {
             let redo = redo.clone();
             async move {
-                let Ok(state) = serde_json::from_value(state) else { return Ok(RedoOutcome::Lost) };
+                let Ok(state) = serde_json::from_str(state.get()) else { return Ok(RedoOutcome::Lost) };
                 redo(state).await
             }
             .boxed_local()
@@ -195,8 +196,8 @@ impl TrailWriter {
 
 /// A request as the trail has it: its page, its button, and what was typed.
 pub fn action_of(area: &str, request: &Accepted) -> Action {
-    let button = Some(text(&request.form, ACTION)).filter(|button| !button.is_empty()).unwrap_or("changed");
-    Action::new(area, button, &request.path).by(&request.who).with_details(&web::body::summary(&request.form))
+    let button = Some(text(&request.form, ACTION)).filter(|button| !button.is_empty()).unwrap_or("saved");
+    Action::new(area, button, &request.path).by(&request.who).with_fields(&web::differences::of_form(&request.form))
 }
 
 impl Actor for TrailWriter {

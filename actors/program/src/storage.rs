@@ -9,7 +9,7 @@ use runtime::chore::Chore;
 use runtime::concerns::{Concern, Concerns};
 use runtime::disk::Disk;
 use runtime::spec::ChildSpec;
-use sea_orm::DbBackend;
+use sea_orm::{DbBackend, DbErr};
 use tokio::sync::Mutex;
 use web::ops::Need;
 
@@ -19,9 +19,17 @@ const RESULT_LASTS: Duration = Duration::from_millis(500);
 /// With less, a small write may still fit the log of a database while a batch of receipts does not.
 const FREE_BYTES_MIN: u64 = 256 * 1024;
 
+#[derive(Clone, Debug, thiserror::Error)]
+enum StorageError {
+    #[error("the disk is full")]
+    DiskFull,
+    #[error("the database: {0}")]
+    Database(#[from] DbErr),
+}
+
 struct Checked {
     at: Instant,
-    result: Result<(), String>,
+    result: Result<(), StorageError>,
 }
 
 /// Clones share their state.
@@ -44,30 +52,27 @@ impl StorageCheck {
         Chore::spec("database/writes", CHECK_INTERVAL, CHECK_INTERVAL, async move || self.check().await)
     }
 
-    /// For the readiness of the node.
+    /// The readiness of the node asks this.
     pub fn need(&self) -> Need {
         let storage = self.clone();
         Arc::new(move || {
             let storage = storage.clone();
-            Box::pin(async move { storage.check().await })
+            Box::pin(async move { storage.check().await.map_err(|error| error.to_string()) })
         })
     }
 
-    /// The error is a sentence for the operator.
-    async fn check(&self) -> Result<(), String> {
+    async fn check(&self) -> Result<(), StorageError> {
         let mut last = self.last.lock().await;
         if let Some(last) = last.as_ref().filter(|last| last.at.elapsed() < RESULT_LASTS) {
             // The database may have gone since, and asking that costs the writer nothing.
-            self.database.reader.ping().await.map_err(|error| format!("the database: {error}"))?;
+            self.database.reader.ping().await?;
             return last.result.clone();
         }
         let result = match self.disk.space() {
-            Some(space) if space.total > 0 && space.total - space.used < FREE_BYTES_MIN => {
-                Err("the disk is full".to_owned())
-            }
-            _ => self.database.takes_writes().await.map_err(|error| format!("the database: {error}")),
+            Some(space) if space.total > 0 && space.total - space.used < FREE_BYTES_MIN => Err(StorageError::DiskFull),
+            _ => self.database.takes_writes().await.map_err(StorageError::from),
         };
-        self.concerns.set(Concern::StorageFailed, result.clone().err());
+        self.concerns.set(Concern::StorageFailed, result.as_ref().err().map(ToString::to_string));
         *last = Some(Checked { at: Instant::now(), result: result.clone() });
         result
     }

@@ -31,6 +31,8 @@ pub use records::Record;
 
 /// Tills keep an ended promotion this long, to reprice returns.
 const KEPT_AT_TILLS: TimeDelta = TimeDelta::days(100);
+/// A later start has a mistyped year.
+const START_YEARS_MAX: i32 = 100;
 /// Of a value in the history; the record itself has all of it.
 const VALUE_CHARS_MAX: usize = 300;
 /// The kind under which the history of zones and groups stands.
@@ -174,6 +176,9 @@ impl Book {
             let (from, until) = record.period();
             // Only entries are held to sensible years. Tills must still read older records, and those ended "in 1970".
             check_period(from, until)?;
+            if from.is_some_and(|from| from.year() > self.now().year() + START_YEARS_MAX) {
+                return Err(mistake!("from", "bad-years-ahead", max = START_YEARS_MAX).into());
+            }
             self.check_exists("from", from, &record)?;
             self.check_exists("until", until, &record)?;
         }

@@ -6,6 +6,7 @@ use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use askama::Template;
 use domain::ids::TillAddress;
+use domain::loyalty::phone;
 use domain::money::Money;
 use domain::receipt::PriceVat;
 use domain::receipt::off::{Off, OffBy};
@@ -165,7 +166,10 @@ fn facts(words: &Words, directory: &Directory, receipt: &Receipt, staff: &Staff)
         ("total", Some(words.money(receipt.total))),
         ("cashier", Some(staff.called(&receipt.operator.0))),
         ("shift", Some(receipt.shift.to_string())),
-        ("customer", receipt.customer.clone()),
+        (
+            "customer",
+            receipt.customer.as_ref().map(|it| if phone::may_be_phone(it) { phone::masked(it) } else { it.clone() }),
+        ),
         ("fiscal_device", fiscal.map(|it| it.device.clone())),
         ("fiscal_number", fiscal.map(|it| it.number.to_string())),
         ("fiscal_sign", fiscal.map(|it| it.sign.clone())),

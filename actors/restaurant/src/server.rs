@@ -84,8 +84,7 @@ struct NextDelivery;
 #[rtype(result = "bool")]
 struct Answered(Vec<TicketId>, Result<Delivered, String>);
 
-/// Sender: the recovery after a restore, with a fact whose tickets were printed at the time. Answer: after the commit.
-/// Repeat: yes.
+/// Sender: the recovery after a restore. Answer: after the commit. Repeat: yes.
 #[derive(Debug, Message)]
 #[rtype(result = "Result<(), DbErr>")]
 pub(crate) struct RedoFact(pub(crate) Fact);
@@ -334,7 +333,9 @@ impl Handle<RedoFact> for Server {
             return Ok(());
         }
         let mut change = self.change();
-        change.accept(&fact, &Ok(None), true, self.ports.clock.now_ms());
+        change.accept(&fact, &Ok(None), false, self.ports.clock.now_ms());
+        // The print server drops the tickets that it knows. Any other may or may not have reached the kitchen.
+        change.tickets.iter_mut().for_each(|ticket| ticket.is_repeat = true);
         // The trail has it already.
         change.facts.clear();
         self.commit(change).await

@@ -1,5 +1,6 @@
 //! Keeps documents and their history.
 
+mod body;
 pub(crate) mod posting;
 
 use domain::require;
@@ -11,7 +12,8 @@ use migrations::counters;
 use migrations::trail::{self, Action};
 use sea_orm::{ConnectionTrait, DbErr, Value};
 
-use crate::rows::{self, from_json, to_json, values};
+use crate::catalogue::Names;
+use crate::rows::{self, values};
 use crate::{Change, Error, Stock};
 
 const DOCUMENT: Shape = Shape {
@@ -35,7 +37,7 @@ const DOCUMENT: Shape = Shape {
 /// `filter` follows `WHERE`.
 pub(crate) async fn find(db: &impl ConnectionTrait, filter: &str, values: Vec<Value>) -> Result<Vec<Document>, DbErr> {
     let bodies: Vec<String> = rows::all(db, &format!("SELECT body FROM stock_document WHERE {filter}"), values).await?;
-    bodies.iter().map(|body| from_json(body)).collect()
+    bodies.iter().map(|text| body::decode(text)).collect()
 }
 
 pub(crate) async fn get(db: &impl ConnectionTrait, id: i64) -> Result<Document, Error> {
@@ -66,7 +68,7 @@ pub(crate) async fn store(change: &Change, document: &mut Document) -> Result<()
     let day = posted_at.unwrap_or_else(|| change.time_of(document)).date_naive();
     let lines = i64::try_from(document.lines.len()).unwrap_or(0);
     let mut row = values![*id, store, word_of(kind), *number, word_of(state), day, party, reference, *basis, *replaces];
-    row.extend(values![is_open, lines, document.amount().minor(), to_json(document)]);
+    row.extend(values![is_open, lines, document.amount().minor(), body::encode(document)?]);
     bulk::write(&change.to, &DOCUMENT, row).await
 }
 
@@ -87,9 +89,11 @@ pub(crate) async fn note_in_trail(change: &Change, who: &str, verb: &str, docume
         rows::one::<String>(&change.to, "SELECT name FROM stock_supplier WHERE id = ?", values![party]).await?;
     let party = supplier.filter(|_| document.kind.has_supplier()).unwrap_or_else(|| party.clone());
     let head = [change.time_of(document).format("%Y-%m-%d %H:%M").to_string(), party, reference.clone()];
-    let line = |it: &Line| match it.price {
-        Some(price) => format!("{}: {} × {price}", it.item, it.quantity),
-        None => format!("{}: {}", it.item, it.quantity),
+    let names =
+        Names::of(&change.to, lines.iter().take(LINES_NAMED_MAX).map(|line| line.item.as_str()).collect()).await?;
+    let line = |it: &Line| {
+        let price = it.price.map(|price| format!(" × {price}")).unwrap_or_default();
+        format!("{} {}: {}{price}", it.item, names.get(&it.item), it.quantity)
     };
     let details = head.into_iter().filter(|part| !part.is_empty()).chain(lines.iter().take(LINES_NAMED_MAX).map(line));
     let action =

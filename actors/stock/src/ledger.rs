@@ -3,11 +3,12 @@
 mod stored;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::take;
 
 use chrono::NaiveDate;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::stock::{Balance, Effect, Key, Kind, Movement, Value};
+use domain::stock::{Balance, Effect, Kind, Movement, Value};
 use messages::codec::{from_body, to_body};
 use migrations::bulk::{self, Shape};
 use sea_orm::{ConnectionTrait, DbErr};
@@ -21,7 +22,9 @@ const CHECKPOINT_EVERY: u64 = 32;
 /// Tills of one store report in no order. Receipts that are later than this are logged as a revaluation.
 const LATE_MS: i64 = 3_600_000;
 /// Values that wait to be written.
-const WAITING_MAX: usize = 100_000;
+const WAITING_MAX: usize = 20_000;
+/// A long document is worked through in steps of so many, which bounds its memory.
+pub(crate) const ITEMS_AT_ONCE: usize = 1_000;
 /// In the sums of days.
 pub(crate) const SHORTFALL: &str = "shortfall";
 
@@ -87,40 +90,53 @@ impl<'a> Booking<'a> {
 
     /// A movement with a known key replaces the cost of that one. Returns the documents on which others must follow.
     pub(crate) async fn write(mut self, movements: Vec<Movement>) -> Result<BTreeSet<i64>, DbErr> {
-        let (to, store) = (&self.change.to, self.store);
-        let mut items = BTreeMap::<String, Vec<Movement>>::new();
-        for movement in movements {
-            items.entry(movement.item.clone()).or_default().push(movement);
-        }
-        let mut known = balances(to, store, items.keys().map(String::as_str).collect()).await?;
-        for (item, new) in items {
-            self.fold(&item, known.remove(&item).unwrap_or_default(), new).await?;
-            if self.movements.len() > WAITING_MAX {
-                bulk::write(to, &stored::SHAPE, std::mem::take(&mut self.movements)).await?;
+        let mut sorted = Vec::from_iter(movements.iter().rev());
+        sorted.sort_by_key(|it| (&it.item, it.key));
+        sorted.dedup_by_key(|it| (&it.item, it.key));
+        let by_item = Vec::from_iter(sorted.chunk_by(|one, other| one.item == other.item));
+        for items in by_item.chunks(ITEMS_AT_ONCE) {
+            let codes = items.iter().map(|new| new[0].item.as_str()).collect();
+            let mut known = balances(&self.change.to, self.store, codes).await?;
+            for new in items {
+                let item = &new[0].item;
+                self.fold(item, known.remove(item).unwrap_or_default(), new).await?;
+            }
+            if items.len() == ITEMS_AT_ONCE {
+                self.flush().await?;
             }
         }
+        self.flush().await?;
+        Ok(self.sources)
+    }
+
+    /// Writes what has been gathered. Sums are added to those that are stored.
+    async fn flush(&mut self) -> Result<(), DbErr> {
+        let store = self.store;
         let mut days = Vec::new();
-        for ((day, kind, item, about), sums) in self.days.into_iter().filter(|(_, sums)| *sums != DaySums::default()) {
+        for ((day, kind, item, about), sums) in
+            take(&mut self.days).into_iter().filter(|(_, sums)| *sums != DaySums::default())
+        {
             days.extend(values![store, day, kind, item, about, sums.quantity.thousandths()]);
             days.extend(values![sums.value.average.minor(), sums.value.fifo.minor()]);
             days.extend(values![sums.sold.thousandths(), sums.revenue.minor()]);
         }
-        let (value, in_stock, negative) = self.totals;
+        let (value, in_stock, negative) = take(&mut self.totals);
         let totals = values![store, value.average.minor(), value.fifo.minor(), in_stock, negative];
         let all = [
-            (&stored::SHAPE, self.movements),
-            (&BALANCE, self.balances),
+            (&stored::SHAPE, take(&mut self.movements)),
+            (&BALANCE, take(&mut self.balances)),
             (&DAY, days),
-            (&REVALUATION, self.revaluations),
+            (&REVALUATION, take(&mut self.revaluations)),
             (&STORE, totals),
         ];
         for (shape, values) in all {
-            bulk::write(to, shape, values).await?;
+            bulk::write(&self.change.to, shape, values).await?;
         }
-        Ok(self.sources)
+        Ok(())
     }
 
-    async fn fold(&mut self, item: &str, before: Balance, new: Vec<Movement>) -> Result<(), DbErr> {
+    /// `new` is in the order of its keys.
+    async fn fold(&mut self, item: &str, before: Balance, new: &[&Movement]) -> Result<(), DbErr> {
         let first_ms = new.iter().map(|movement| movement.key.at_ms).min().unwrap_or_default();
         let is_late = before.movements > 0 && first_ms <= before.last_ms;
         let (mut balance, old) = match is_late {
@@ -129,14 +145,10 @@ impl<'a> Booking<'a> {
         };
         let mut reversed = old.reversed;
         reversed.extend(new.iter().filter(|it| it.kind == Kind::Reversal).map(|it| it.key.number));
-        let mut all: BTreeMap<Key, (Movement, Option<Stored>)> =
-            old.rows.into_iter().map(|row| (row.movement.key, (row.movement.clone(), Some(row)))).collect();
-        for movement in new {
-            let known = all.remove(&movement.key).and_then(|(_, row)| row);
-            all.insert(movement.key, (movement, known));
-        }
+
         let (mut revalued, mut difference) = (0_i64, Value::default());
-        for (key, (movement, known)) in all {
+        for (movement, known) in merged(old.rows, new) {
+            let key = movement.key;
             let is_void = key.till == 0 && reversed.contains(&key.number);
             let effect = if is_void { balance.skip(&movement) } else { balance.apply(&movement) };
             let checkpoint = balance.movements.is_multiple_of(CHECKPOINT_EVERY).then(|| to_body(&balance));
@@ -152,6 +164,9 @@ impl<'a> Booking<'a> {
                 self.add_to_sums(&row.movement, was.unwrap_or_default(), effect);
             }
             row.add_to(&mut self.movements);
+            if self.movements.len() > WAITING_MAX {
+                bulk::write(&self.change.to, &stored::SHAPE, take(&mut self.movements)).await?;
+            }
         }
         let document = match self.cause {
             Cause::Document(id) => Some(id),
@@ -203,6 +218,23 @@ impl<'a> Booking<'a> {
         ]);
         self.balances.extend(values![balance.idle_since_ms, balance.lots.keys().next().copied(), to_body(balance)]);
     }
+}
+
+/// Gives the stored and the new movements in the order of their keys, each with the row that has its key.
+fn merged<'a>(
+    mut rows: Vec<Stored>,
+    new: &'a [&Movement],
+) -> impl Iterator<Item = (Movement, Option<Stored>)> + Send + 'a {
+    rows.sort_unstable_by_key(|row| row.movement.key);
+    let mut rows = rows.into_iter().peekable();
+    let mut new = new.iter().peekable();
+    std::iter::from_fn(move || match rows.next_if(|row| new.peek().is_none_or(|next| row.movement.key <= next.key)) {
+        Some(row) => {
+            let replacing = new.next_if(|next| next.key == row.movement.key);
+            Some((replacing.copied().unwrap_or(&row.movement).clone(), Some(row)))
+        }
+        None => Some((Movement::clone(new.next()?), None)),
+    })
 }
 
 const BALANCE: Shape = Shape {

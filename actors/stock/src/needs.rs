@@ -41,7 +41,8 @@ pub(crate) async fn of_store(
     reader_stores: &web::rights::Stores,
     now: DateTime<FixedOffset>,
 ) -> Result<BTreeMap<String, ItemNeed>, DbErr> {
-    let (mut all, today) = (BTreeMap::<String, ItemNeed>::new(), now.date_naive());
+    let mut all = BTreeMap::<String, ItemNeed>::new();
+    let today = now.date_naive();
     let text = "SELECT item, quantity FROM stock_balance WHERE store = ? UNION ALL SELECT item, 0 FROM stock_terms WHERE store = ?";
     for (item, quantity) in rows::all::<(String, i64)>(db, text, values![store, store]).await? {
         let need = &mut all.entry(item).or_default().need;
@@ -70,7 +71,8 @@ pub(crate) async fn of_store(
             it.is_on_the_way |= document.kind == Kind::Transfer;
         }
     }
-    let (mut terms, suppliers) = (setup::terms(db, store, None, reader_stores).await?, setup::suppliers(db).await?);
+    let mut terms = setup::terms(db, store, None, reader_stores).await?;
+    let suppliers = setup::suppliers(db).await?;
     for (item, ItemNeed { need, terms: own, .. }) in &mut all {
         *own = terms.remove(item).unwrap_or_default();
         let supplier = own.supplier.as_ref().and_then(|id| suppliers.get(id));

@@ -14,7 +14,7 @@ pub(crate) mod relay;
 mod suppliers;
 mod visit;
 
-use actix_web::web::{Payload, Query};
+use actix_web::web::Payload;
 use actix_web::{HttpMessage, HttpRequest, HttpResponse, http};
 use domain::stock::document::LINES_MAX;
 use domain::validation::Mistake;
@@ -131,17 +131,20 @@ fn store_routes() -> Vec<Guarded> {
     routes().into_iter().filter(|route| route.is_for_stores).collect()
 }
 
+fn pairs(encoded: &[u8]) -> Filled {
+    let mut pairs = Filled::with_capacity(encoded.split(|byte| *byte == b'&').count());
+    // PostgreSQL takes no text with a zero in it.
+    pairs.extend(
+        form_urlencoded::parse(encoded).map(|(name, value)| (name.replace('\0', " "), value.replace('\0', " "))),
+    );
+    pairs
+}
+
 async fn serve(
     page: Page<web::rights::ViewStock, Desk>,
     request: HttpRequest,
     body: Payload,
 ) -> Result<HttpResponse, Refusal> {
-    // PostgreSQL takes no text with a zero in it.
-    let pairs = |text: &str| {
-        Query::<Filled>::from_query(&text.replace("%00", "+").replace('\0', "+"))
-            .map(Query::into_inner)
-            .unwrap_or_default()
-    };
     let bytes_max = if matches!(*page, Desk::Here(_)) { BODY_BYTES_MAX } else { relay::BYTES_MAX };
     let path = request.match_pattern().unwrap_or_default();
     let format = match path.as_str() {
@@ -159,7 +162,7 @@ async fn serve(
     });
     let mut body = body?;
     let is_form = matches!(format, Format::Form) && request.content_type() == FORM_TYPE;
-    let form = if is_form { pairs(&String::from_utf8_lossy(&std::mem::take(&mut body))) } else { Filled::new() };
+    let form = if is_form { pairs(&std::mem::take(&mut body)) } else { Filled::new() };
     let (visitor, is_post) = (&page.visitor, request.method() == http::Method::POST);
     let asked = Asked {
         who: visitor.name.clone(),
@@ -168,7 +171,7 @@ async fn serve(
         now: page.site.clock.now(),
         path,
         is_post,
-        query: pairs(request.query_string()),
+        query: pairs(request.query_string().as_bytes()),
         form,
     };
     let is_for_script = asked.path == LINES_FILE || asked.path.starts_with("/api/");

@@ -22,9 +22,11 @@ async fn advance(change: &Change, store: &str, reached_ms: &mut Option<i64>, at_
 
 /// Computes one store again, or all. Closed days stay.
 pub(crate) async fn compute(change: &Change, only: Option<&str>) -> Result<(), Error> {
+    // No store has an empty code, so the second condition takes them all, with the same number of values.
     let chosen = if only.is_some() { "store = ?" } else { "store <> ?" };
     let store = only.unwrap_or_default();
-    let (to, closed) = (&change.to, change.closed.unwrap_or_default());
+    let to = &change.to;
+    let closed = change.closed.unwrap_or_default();
     for table in ["stock_movement", "stock_balance", "stock_cursor"] {
         rows::run(to, &format!("DELETE FROM {table} WHERE {chosen}"), values![store]).await?;
     }
@@ -47,7 +49,8 @@ pub(crate) async fn compute(change: &Change, only: Option<&str>) -> Result<(), E
     );
     for id in rows::all::<i64>(to, &posted, values![store]).await? {
         let document = documents::get(to, id).await?;
-        let (store, at_ms) = (&document.store, document.at.unwrap_or_default().timestamp_millis());
+        let store = &document.store;
+        let at_ms = document.at.unwrap_or_default().timestamp_millis();
         advance(change, store, reached.entry(store.clone()).or_default(), at_ms).await?;
         documents::posting::book(change, &document, document.movements(), Cause::Rebuild).await?;
     }

@@ -8,7 +8,7 @@ use domain::money::Price;
 use domain::promotion::Percent;
 use domain::quantity::Quantity;
 use domain::require;
-use domain::stock::document::{Document, Kind, TEXT_CHARS_MAX};
+use domain::stock::document::{Document, Kind, Line, TEXT_CHARS_MAX};
 use domain::stock::recipe::{Recipe, Recipes};
 use domain::stock::supply::MarginRule;
 use domain::validation::{Mistake, check_count, check_range, check_text};
@@ -136,8 +136,8 @@ pub(crate) async fn terms(
 }
 
 /// A delivery teaches the last price, the supplier of an item that had none, and the supplier's articles.
-pub(crate) async fn learn(change: &Change, document: &Document) -> Result<(), DbErr> {
-    let lines = || document.lines.iter().filter(|line| document.kind == Kind::Delivery && line.quantity.is_positive());
+pub(crate) async fn learn(change: &Change, document: &Document, lines: &[Line]) -> Result<(), DbErr> {
+    let lines = || lines.iter().filter(|line| document.kind == Kind::Delivery && line.quantity.is_positive());
     let prices: BTreeMap<_, _> = lines().filter_map(|line| Some((&line.item, line.price?.thousandths()))).collect();
     let articles: BTreeMap<_, _> =
         lines().filter(|it| !it.article.is_empty()).map(|it| (&it.article, &it.item)).collect();

@@ -1,6 +1,7 @@
 //! The till's books: its state, its open receipt, and the commit through which every change goes.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use chrono::{DateTime, FixedOffset};
 use domain::ids::{OperatorNumber, ReceiptId};
@@ -239,6 +240,9 @@ impl Books {
         operator: OperatorNumber,
         of: Option<&Sale>,
     ) -> Result<Opening, TillError> {
+        if self.settings.is_turned_out.load(Ordering::Relaxed) {
+            return Err(refused(Refusal::TurnedOut));
+        }
         self.shift_allows(kind)?;
         let tax = self.section::<TaxRules>();
         Ok(Opening {

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::str::FromStr;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use devices::fiscal::FiscalDevice;
@@ -120,6 +121,9 @@ pub struct TillSettings {
     pub training: bool,
     /// `None`: shifts may be opened.
     pub shift_bar: Option<ShiftBar>,
+    /// The store has said that this machine was revoked or replaced. Its receipts would reach nobody, and another
+    /// machine may be using their numbers. Clones share it.
+    pub is_turned_out: Arc<AtomicBool>,
     /// Name and version of this program, which must not be newer than the store's.
     pub software: String,
     /// What the fiscal light of the view goes by.
@@ -135,6 +139,7 @@ impl TillSettings {
             on_step: None,
             training: false,
             shift_bar: None,
+            is_turned_out: Arc::default(),
             software: link::requests::SOFTWARE.to_owned(),
             fiscal_light: FiscalLight::default(),
         }

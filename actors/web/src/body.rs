@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 use self::counting::Counter;
 pub use self::counting::{Format, JsonLimits};
 use self::packing::Packing;
-use crate::forms::{ACTION, Filled, stale};
+use crate::forms::Filled;
 use crate::refusal::Refusal;
 use crate::routes::{Limits, announces_more_than};
 
@@ -189,13 +189,4 @@ struct FormExcerpt(Vec<u8>);
 pub(crate) fn first_fields(request: &HttpRequest) -> Filled {
     let extensions = request.extensions();
     extensions.get::<FormExcerpt>().and_then(|it| serde_urlencoded::from_bytes(&it.0).ok()).unwrap_or_default()
-}
-
-/// What was typed into a form, as "name: Dairy; lead_days: 2". Secrets are left out.
-pub fn summary(form: &Filled) -> String {
-    let is_secret =
-        |name: &str| name.split(['.', '_']).any(|part| ["password", "pin", "secret", "token"].contains(&part));
-    let is_shown = |name: &str| ![ACTION, stale::SEEN].contains(&name) && !is_secret(name);
-    let shown = form.iter().filter(|(name, value)| !value.trim().is_empty() && is_shown(name));
-    Vec::from_iter(shown.map(|(name, value)| format!("{name}: {}", value.trim()))).join("; ")
 }

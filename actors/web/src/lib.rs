@@ -21,6 +21,7 @@ pub mod channel;
 pub mod charts;
 pub mod client;
 pub mod console;
+pub mod differences;
 pub mod doors;
 pub mod forms;
 pub mod guard;

@@ -124,7 +124,6 @@ pub struct Pages {
     figures: Option<FigureSource>,
     description: Option<&'static str>,
     observer: Option<Observer>,
-
     origin: Option<StoreOrigin>,
 }
 
@@ -155,7 +154,6 @@ impl Pages {
             figures: None,
             description: None,
             observer: None,
-
             origin: None,
         }
     }
@@ -299,6 +297,11 @@ impl Site {
     /// Addresses and labels of the menu, as far as the visitor may follow them.
     pub fn menu(&self, visitor: &Visitor) -> Vec<(&'static str, String)> {
         self.menu_lines(visitor).into_iter().map(|line| (line.href, line.label)).collect()
+    }
+
+    /// The text of the first feature that has this key.
+    pub(crate) fn find_text(&self, language: Language, key: &str) -> Option<String> {
+        self.features.iter().find_map(|feature| Words::new(feature.texts, language).find(key))
     }
 
     pub(crate) fn menu_lines(&self, visitor: &Visitor) -> Vec<MenuLine> {

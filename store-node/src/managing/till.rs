@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use domain::journal::Entry;
+use domain::loyalty::phone;
 use domain::reason::ReasonKind;
 use domain::receipt::{Event, Line};
 use fleet::wire::Content::{Number, Text, Time, Word};
@@ -74,7 +75,11 @@ fn listed(title: &str, entries: Result<Vec<Entry>, DbErr>, say: fn(&Record) -> S
 }
 
 fn in_full(record: &Record) -> String {
-    outline(&serde_json::json!(record))
+    match record {
+        // The customer may have been erased since, so only the account's own page says who it is.
+        Record::Receipt(Event::CustomerKnown(known)) => format!("owner: {}", known.owner),
+        _ => outline(&serde_json::json!(record)),
+    }
 }
 
 /// What a manager wants to know of a receipt's step. It has no words, so it suits every language. "#2" is a line.
@@ -108,6 +113,9 @@ fn outline(value: &serde_json::Value) -> String {
     let field = |(name, value): (&String, &Value)| match (outline(value), value) {
         (inner, Value::Object(_) | Value::Array(_)) => inner,
         (inner, _) if inner.is_empty() || name == "at" => String::new(),
+        (inner, Value::String(_)) if name == "number" && phone::may_be_phone(&inner) => {
+            format!("{name}: {}", phone::masked(&inner))
+        }
         (inner, _) => format!("{name}: {inner}"),
     };
     let parts: Vec<String> = match value {

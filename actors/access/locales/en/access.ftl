@@ -154,3 +154,4 @@ me-codes-left = A recovery code lets you sign in once without your phone. Codes 
 me-make-codes = Make recovery codes
 me-codes-made = Print these or write them down, and keep them apart from your phone. Each works once. They are shown only now.
 me-codes-kept = I have kept them
+word-restored = Restored

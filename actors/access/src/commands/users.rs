@@ -49,7 +49,12 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
             let database = at.open().await?;
             let made_up = if password.is_none() { Some(password::random()) } else { None };
             let secret = password.or(made_up.clone()).unwrap_or_default();
-            let stores = match people::find(&database.reader, name.trim()).await? {
+            let known = people::find(&database.reader, name.trim()).await?;
+            anyhow::ensure!(
+                known.is_some() || !no_second_factor,
+                "there is no user \"{name}\" whose second factor could be taken away"
+            );
+            let stores = match known {
                 Some(known) if stores.is_empty() && !all_stores => sign_in::stores_of(&known)?,
                 _ => Stores(stores),
             };

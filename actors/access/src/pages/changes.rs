@@ -7,15 +7,15 @@ use migrations::filter::Filter;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use web::address::{escaped, with_query};
+use web::differences::{Difference, Wording};
 use web::forms::{Field, Filled, Form, Kind, button, choice, text};
 use web::page::Page;
 use web::refusal::Refusal;
-use web::rights::{Right, Role, ViewStores};
+use web::rights::{Right, ViewStores};
 use web::sheet::{Section, Sheet};
 use web::table::{Cell, TableOf};
-use web::texts::{NOTHING, Words, spoken};
+use web::texts::Words;
 
-use super::grants::role_name;
 use super::{Access, Answer, CHANGE, CHANGES, UNDO};
 
 type Reader = Page<ViewStores, Access>;
@@ -112,54 +112,14 @@ async fn search(page: &Reader, query: &Filled) -> Result<(Vec<Entry>, Option<Str
     Ok((entries, next))
 }
 
-fn plain(words: &Words, field: &str, value: &Value) -> String {
-    let text = match value {
-        Value::Null => NOTHING.to_owned(),
-        Value::Bool(is_so) => words.say(if *is_so { "yes" } else { "no" }),
-        Value::String(text) if field == "role" => {
-            text.parse().map_or_else(|_| words.word(text), |role| role_name(words, role))
-        }
-        Value::String(text) if field == "price" => words.number(text),
-        Value::String(text) => {
-            let right = Role::HqAdmin.rights().iter().find(|right| field == "rights" && right.id() == text);
-            right.map_or_else(|| text.clone(), |right| right.said(words))
-        }
-        Value::Array(all) if all.is_empty() => NOTHING.to_owned(),
-        Value::Array(all) => all.iter().map(|it| plain(words, field, it)).collect::<Vec<_>>().join(", "),
-        other => other.to_string().replace('"', ""),
-    };
-    cut(&text, VALUE_CHARS_MAX)
-}
-
 fn cut(text: &str, chars_max: usize) -> String {
     text.chars().take(chars_max).chain(text.chars().nth(chars_max).map(|_| '…')).collect()
 }
 
-/// The label, the old and the new value of each innermost field that differs.
-fn differences(words: &Words, path: &str, field: &str, [old, new]: [&Value; 2], all: &mut Vec<[String; 3]>) {
-    let name = words.find(&format!("field-{}", field.replace('_', "-"))).unwrap_or_else(|| spoken(field));
-    let label = if path.is_empty() { name } else { format!("{path} › {name}") };
-    match (old, new) {
-        (Value::Object(before), Value::Object(after)) => {
-            let names: std::collections::BTreeSet<_> =
-                before.keys().chain(after.keys()).filter(|it| old[it] != new[it]).collect();
-            names.into_iter().for_each(|it| differences(words, &label, it, [&old[it], &new[it]], all));
-        }
-        (Value::Array(before), Value::Array(after)) if before.len() == after.len() && old[0].is_object() => {
-            for (nth, (old, new)) in (1..).zip(before.iter().zip(after)).filter(|(_, (old, new))| old != new) {
-                differences(words, &label, &u32::to_string(&nth), [old, new], all);
-            }
-        }
-        _ => all.push([label, plain(words, field, old), plain(words, field, new)]),
-    }
-}
-
 impl Entry {
-    fn differences(&self, words: &Words) -> Vec<[String; 3]> {
-        let (mut all, mut fields) = (Vec::new(), Vec::from_iter(&self.fields));
-        fields.sort_by_key(|(name, _)| *name != "price");
-        fields.into_iter().for_each(|(name, values)| differences(words, "", name, [&values[0], &values[1]], &mut all));
-        all.retain(|[_, old, new]| old != new || old == HIDDEN);
+    fn differences(&self, words: &Words) -> Vec<Difference> {
+        let mut all = Wording { words, site: None }.differences(&self.fields);
+        all.retain(|it| it.before != it.after || it.before == HIDDEN);
         all
     }
 
@@ -194,8 +154,8 @@ pub(super) async fn page(page: Reader, query: Query<Filled>) -> Answer {
     let (words, clock, (entries, next)) = (&page.words, &page.clock, search(&page, &query).await?);
     let summary = |entry: &Entry| {
         let all = entry.differences(words);
-        let listed = all.iter().take(FIELDS_LISTED).map(|[label, old, new]| {
-            format!("{label}: {} → {}", cut(old, LISTED_CHARS_MAX), cut(new, LISTED_CHARS_MAX))
+        let listed = all.iter().take(FIELDS_LISTED).map(|Difference { label, before, after }| {
+            format!("{label}: {} → {}", cut(before, LISTED_CHARS_MAX), cut(after, LISTED_CHARS_MAX))
         });
         let more = all.len().checked_sub(FIELDS_LISTED).filter(|more| *more > 0).map(|more| format!("+{more}"));
         Cell::text(listed.chain(more).collect::<Vec<_>>().join("; ")).tone("wide")
@@ -230,9 +190,9 @@ pub(super) async fn entry(page: Reader, query: Query<Filled>) -> Answer {
     let found = search(&page, &query).await?.0.pop().filter(|entry| entry.id == text(&query, "id"));
     let (words, entry) = (&page.words, found.ok_or_else(Refusal::no_such_page)?);
     let table = TableOf::new(words.word(&entry.action), entry.differences(words))
-        .text(words.say("column-field"), |it| it[0].clone())
-        .text(words.say("column-before"), |it| Cell::text(&it[1]).tone("wide"))
-        .text(words.say("column-after"), |it| Cell::text(&it[2]).tone("wide"));
+        .text(words.say("column-field"), |it| it.label.clone())
+        .text(words.say("column-before"), |it| Cell::text(cut(&it.before, VALUE_CHARS_MAX)).tone("wide"))
+        .text(words.say("column-after"), |it| Cell::text(cut(&it.after, VALUE_CHARS_MAX)).tone("wide"));
     let mut section = Section::of(table.or(words.say("nothing")));
     section.facts = vec![
         (words.say("column-at"), words.time(entry.at_ms, &page.clock)),

@@ -8,6 +8,7 @@ days-all-closed = Every day is closed.
 days-done = Business day { $day } is closed.
 days-closed-already = Business day { $day } is closed already.
 days-not-begun = Business day { $day } has not begun.
+days-long-ago = { $given } was more than twenty years ago: check the year.
 days-shift-open = Till { $till } has a shift of { $day } open: close it there first, or switch the till off.
 days-till-sending = Till { $till } is still sending what it sold: try again in a moment.
 days-caption = Closed days, newest first

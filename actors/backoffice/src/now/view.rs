@@ -13,6 +13,8 @@ pub enum Contact {
     Online,
     Offline,
     Unknown,
+    /// The store was closed today, and has delivered everything.
+    Closed,
 }
 
 #[derive(Debug)]
@@ -42,7 +44,7 @@ impl StoreView<'_> {
 
     /// Neither the store nor any of its tills can be selling unseen.
     pub fn is_complete(&self) -> bool {
-        self.contact == Contact::Online && self.tills_online() == self.tills.len()
+        matches!(self.contact, Contact::Online | Contact::Closed) && self.tills_online() == self.tills.len()
     }
 }
 
@@ -72,10 +74,15 @@ impl TradeNow {
         }
     }
 
+    fn is_wound_up(&self, store: &StoreNow) -> bool {
+        self.directory.is_closed(&store.code) && store.unsent() == 0 && store.tills.iter().all(|till| !till.shift_open)
+    }
+
     fn store_view<'a>(&'a self, now: &'a StoreNow, is_stale: bool) -> StoreView<'a> {
         let known = |is_online| if is_online { Contact::Online } else { Contact::Offline };
         let (contact, since_ms) = match is_stale {
             true => (Contact::Unknown, Some(self.at_ms)),
+            false if self.is_wound_up(now) => (Contact::Closed, None),
             false => (known(now.is_online()), now.link.as_ref().map(|link| link.since_ms)),
         };
         let report = now.presence();

@@ -27,6 +27,8 @@ use crate::days::{self, CloseError, ClosedDay, Sold, TillNow, TillOfDay};
 const PATH: &str = "/days";
 /// Days that the page shows: over a month, so that a till that was away for weeks is seen coming back.
 const DAYS_MAX: u64 = 40;
+/// An older day has a mistyped year.
+const CLOSED_YEARS_MAX: u32 = 20;
 
 /// What the page of a store is drawn from.
 #[derive(Clone)]
@@ -113,6 +115,9 @@ async fn close(page: Page<CloseDays, Days>, form: Form<ToClose>) -> Result<HttpR
 async fn close_day(page: &Page<CloseDays, Days>, typed: &str) -> Result<NaiveDate, Refusal> {
     let not_a_day = |_| Refusal::bad_request(page.words.with("report-not-a-day", [("given", typed.into())]));
     let day: NaiveDate = typed.parse().map_err(not_a_day)?;
+    if page.clock.now().date_naive().years_since(day) > Some(CLOSED_YEARS_MAX) {
+        return Err(Refusal::against_rules(page.words.with("days-long-ago", [("given", typed.into())])));
+    }
     let mut peers = Vec::new();
     if !refresh_peers(&page.links, &mut peers).await {
         return Err(Refusal::busy(page.say("days-tills-unknown")));

@@ -32,8 +32,9 @@ pub async fn page(page: Page<ViewStores, Trade>) -> Result<HttpResponse, Refusal
     let waiting = parked::list(&page.reader, stores.only(), SHOWN_MAX).await.map_err(Refusal::failed)?;
     let incidents = TableOf::new(words.say("incidents-title"), found)
         .text(words.say("incidents-when"), |incident| words.time(incident.at_ms, &clock.of_store(&incident.store)))
-        .text(words.say("column-till"), |incident| {
-            directory.node_name(&format!("{}/{}", incident.store, incident.till))
+        .text(words.say("column-till"), |incident| match incident.till {
+            0 => directory.node_name(&incident.store),
+            till => directory.node_name(&format!("{}/{till}", incident.store)),
         })
         .text(words.say("incidents-what"), |incident| words.word(&incident.kind))
         .text(words.say("incidents-details"), |incident| Cell::text(incident.text.as_str()).tone("wide"))

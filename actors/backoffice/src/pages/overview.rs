@@ -75,8 +75,8 @@ fn fragments(words: &Words, now: &TradeNow, site: &Site, visitor: &Visitor) -> [
 fn figures(words: &Words, now: &ChainView<'_>) -> [Figure; 5] {
     let figure = |name, value, note| Figure { name: words.say(name), value, link: None, note };
     let sold: Sold = now.stores.iter().map(|store| store.now.sold()).sum();
-    let (online, stores) =
-        (now.stores.iter().filter(|store| store.contact == Contact::Online).count(), now.stores.len());
+    let online = now.stores.iter().filter(|store| store.contact == Contact::Online).count();
+    let stores = now.stores.iter().filter(|store| store.contact != Contact::Closed).count();
     let is_current = now.stale_ms.is_none();
     let known = |is_known, value| if is_known { value } else { words.say("state-unknown") };
     let has_sales = sold.receipts > 0 || (is_current && online == stores);

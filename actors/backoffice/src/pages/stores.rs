@@ -56,6 +56,7 @@ fn contact(words: &Words, contact: Contact, since_ms: Option<i64>, now_ms: i64) 
         Contact::Online => return Cell::text(words.say("link-online")).tone("good"),
         Contact::Offline => ("link-offline", "bad"),
         Contact::Unknown => ("state-unknown", "quiet"),
+        Contact::Closed => ("link-closed", "quiet"),
     };
     let age = since_ms.map(|since_ms| format!(", {}", words.ago(since_ms, now_ms)));
     Cell::text(words.say(key) + &age.unwrap_or_default()).tone(tone)
@@ -63,7 +64,9 @@ fn contact(words: &Words, contact: Contact, since_ms: Option<i64>, now_ms: i64) 
 
 pub(super) fn link(words: &Words, store: &StoreView<'_>, now_ms: i64) -> Cell {
     match &store.now.link {
-        _ if store.contact == Contact::Unknown => contact(words, store.contact, store.since_ms, now_ms),
+        _ if matches!(store.contact, Contact::Unknown | Contact::Closed) => {
+            contact(words, store.contact, store.since_ms, now_ms)
+        }
         None if store.now.received.is_none() => Cell::text(words.say("link-never")).tone("quiet"),
         Some(PeerStatus { incident: Some(incident), .. }) => Cell::text(incident.clone()).tone("bad"),
         Some(PeerStatus { connected: false, line_up: false, .. }) => Cell::text(words.say("link-cut")).tone("bad"),
@@ -85,13 +88,16 @@ pub(super) fn net_today(words: &Words, store: &StoreView<'_>) -> Cell {
     let sold = store.now.sold();
     let net = Cell::text(words.money(Money::from_minor(sold.net())));
     match (store.contact, sold.receipts) {
-        (Contact::Online, _) => net,
+        (Contact::Online | Contact::Closed, _) => net,
         (_, 0) => Cell::text(words.say("state-unknown")).tone("quiet"),
         _ => net.tone("quiet"),
     }
 }
 
 fn tills_online(store: &StoreView<'_>) -> Cell {
+    if store.contact == Contact::Closed {
+        return Cell::text(web::texts::NOTHING);
+    }
     if store.contact != Contact::Online || store.tills.iter().any(|till| till.contact == Contact::Unknown) {
         return Cell::text(format!("?/{}", store.tills.len())).tone("quiet");
     }

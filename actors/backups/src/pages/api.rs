@@ -4,13 +4,16 @@ use actix_web::HttpResponse;
 use actix_web::web::Query;
 use migrations::trail::Action;
 use serde_json::json;
+use web::differences::Wording;
 use web::forms::{Filled, text};
 use web::page::Page;
 use web::refusal::Refusal;
 use web::rights::{OperateNode, ViewStores};
+use web::texts::{Language, Words};
 
-use super::{Admin, Answer, Backups, restores, scheduling};
+use super::{Admin, Answer, Backups, details, restores, scheduling};
 use crate::losses::{self, Outcome};
+use crate::receipts;
 
 const ACTIONS_MAX: usize = 1_000;
 
@@ -31,6 +34,7 @@ pub(super) async fn status(page: Page<ViewStores, Backups>) -> Answer {
             about["node"] = json!(server.name);
             about["lost"] = json!(restore.count(&server.database.reader, Outcome::Lost).await?);
             about["is_redoing"] = json!(!losses::waiting_kinds(&server.database.reader).await?.is_empty());
+            about["missing_receipts"] = json!(receipts::missing(&server.database.reader).await?);
             restores.push(about);
         }
         Ok(json!({ "backups": backups, "restores": restores }))
@@ -57,7 +61,10 @@ pub(super) async fn undone(page: Admin, query: Query<Filled>) -> Answer {
         actions.sort_by(|one, other| one.id.cmp(&other.id));
         actions.truncate(ACTIONS_MAX);
         let next_after = actions.get(ACTIONS_MAX - 1).map(|last| last.id.clone());
-        let shown = |Action { id, at_ms, who, area, verb, subject, details, .. }| {
+        let english = Words::new(&crate::TEXTS, Language::En);
+        let shown = |action: Action| {
+            let details = details(Wording { words: &english, site: Some(&page.site) }, &action);
+            let Action { id, at_ms, who, area, verb, subject, .. } = action;
             json!({
                 "id": id, "at_ms": at_ms, "who": who, "area": area, "action": verb, "subject": subject,
                 "details": details,

@@ -4,15 +4,17 @@ use program::recovery::Recovery;
 use runtime::concerns::Concern;
 use sea_orm::DbErr;
 use web::address::with_query;
+use web::differences::Wording;
 use web::forms::{Filled, Form, button, text};
 use web::refusal::Refusal;
 use web::sheet::{ROWS_SHOWN, Section};
 use web::table::{Cell, TableOf};
 
-use super::{Admin, PATH, what, who};
+use super::{Admin, PATH, details, what, who};
 use crate::batches::KEPT_MS;
 use crate::losses::{self, Outcome};
 use crate::machine::{HEAD_OFFICE, RunningServer};
+use crate::receipts;
 
 const OUTCOMES: [Outcome; 3] = [Outcome::Lost, Outcome::Redone, Outcome::Waiting];
 
@@ -44,11 +46,14 @@ pub(super) async fn section(page: &Admin, server: &RunningServer, query: &Filled
         .text(words.say("column-at"), |it| words.time(it.at_ms, &page.clock))
         .text(words.say("column-who"), |it| who(it))
         .text(words.say("column-what"), |it| Cell::text(what(words, it)).tone("wide"))
-        .text(words.say("column-details"), |it| Cell::text(&it.details).tone("wide"));
+        .text(words.say("column-details"), |it| {
+            Cell::text(details(Wording { words, site: Some(&page.site) }, it)).tone("wide")
+        });
     let mut section = Section::of(table.or(words.say("actions-none")));
     section.note = words.say(match outcome {
         Outcome::Waiting => "list-waiting",
         Outcome::Redone => "list-redone",
+        Outcome::Lost if restore.is_complete && actions.is_empty() => "list-empty",
         Outcome::Lost if restore.is_complete => "list-complete",
         Outcome::Lost => "list-incomplete",
     });
@@ -71,6 +76,16 @@ pub(super) async fn section(page: &Admin, server: &RunningServer, query: &Filled
             .push(Form::post("", PATH, vec![button("review", words.say("review"))]).hidden("node", &server.name)),
     }
     Ok(Some(section))
+}
+
+pub(super) async fn missing_receipts(page: &Admin, server: &RunningServer) -> Result<Option<Section>, DbErr> {
+    let missing = receipts::missing(&server.database.reader).await?;
+    let directory = page.site.directory();
+    let table = TableOf::new(page.say("missing-receipts"), missing.iter().take(ROWS_SHOWN))
+        .text(page.say("missing-till"), |it| directory.node_name(&it.till))
+        .number(page.say("missing-first"), |it| it.first.to_string())
+        .number(page.say("missing-last"), |it| it.last.to_string());
+    Ok((!missing.is_empty()).then(|| Section::of(table.or(String::new())).note(page.say("missing-receipts-note"))))
 }
 
 pub(super) async fn review(page: &Admin, node: &str) -> Result<(), Refusal> {

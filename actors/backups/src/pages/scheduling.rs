@@ -56,7 +56,9 @@ pub(super) async fn sections(page: &Admin) -> anyhow::Result<Vec<Section>> {
     let table = TableOf::new(words.say("stored"), scheduler.stored(&schedule).await?)
         .text(words.say("column-at"), |it| words.time(it.at_ms, &page.clock))
         .number(words.say("column-megabytes"), |it| words.count(it.bytes.div_ceil(1_000_000)))
-        .text(words.say("field-folder"), |it| Cell::text(it.folder.display().to_string()).tone("wide"));
+        .text(words.say("field-folder"), |it| {
+            Cell::text(it.folder.file_name().unwrap_or_default().to_string_lossy().into_owned()).tone("wide")
+        });
     let mut stored = Section::of(table.or(words.say("stored-none")));
     if schedule.every_minutes == 0 {
         stored.note = words.say("schedule-off");
@@ -65,6 +67,7 @@ pub(super) async fn sections(page: &Admin) -> anyhow::Result<Vec<Section>> {
     }
     let failure = page.server.concerns.current().remove(&Concern::BackupFailed);
     stored.facts.extend(failure.map(|why| (words.say("last-failure"), why)));
+    stored.facts.push((words.say("stored-in"), scheduler.folder(&schedule).display().to_string()));
     stored.forms.push(Form::post("", PATH, vec![button("back_up", words.say("back-up"))]));
 
     let mut setting = Section::new(words.say("schedule"));

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::copying::create_private;
 use crate::manifest::open_to_read;
+use crate::receipts::{self, LastReceipts};
 
 const ACTIONS_AT_ONCE: usize = 500;
 /// The command prints this many; the page has all.
@@ -27,6 +28,8 @@ pub(crate) struct Notice {
     pub(crate) is_complete: bool,
     /// That of the replaced database. Its actions mean nothing to another installation.
     pub(crate) created_s: Option<i64>,
+    #[serde(default)]
+    pub(crate) last_receipts: LastReceipts,
 }
 
 impl Notice {
@@ -114,7 +117,7 @@ impl Salvage {
             );
         }
         for action in actions.into_iter().filter(|action| !known.contains(&action.id)) {
-            writeln!(self.notice, "{}", serde_json::json!(action))?;
+            writeln!(self.notice, "{}", action.to_json())?;
             if action.area.is_empty() || (self.backup.is_none() && action.at_ms < self.backup_ms) {
                 continue;
             }
@@ -156,19 +159,28 @@ pub(super) async fn write_notice(sources: &Sources<'_>, to: &Path) -> anyhow::Re
         found: Salvaged::default(),
     };
     let mut is_complete = false;
+    let mut last_receipts = LastReceipts::new();
     if let Some(current) = &current {
         let database = open_to_read(sources.current).await?;
         let had_trail = of_backup.is_none_or(|backup| backup.key_id.is_some());
         is_complete = salvage.add_trail(&database).await? && had_trail && current.pruned_to_ms <= sources.backup_ms;
+        last_receipts = receipts::known(&database).await;
         database.close().await?;
         if sources.earlier_notice.exists() {
-            is_complete &= Notice::read(sources.earlier_notice)?.is_complete;
+            let earlier = Notice::read(sources.earlier_notice)?;
+            is_complete &= earlier.is_complete;
+            receipts::merge(&mut last_receipts, earlier.last_receipts);
             for action in Notice::actions(sources.earlier_notice)? {
                 salvage.add(vec![action]).await?;
             }
         }
     }
-    let notice = Notice { backup_ms: Some(sources.backup_ms), is_complete, created_s: current.map(|it| it.created_s) };
+    let notice = Notice {
+        backup_ms: Some(sources.backup_ms),
+        is_complete,
+        created_s: current.map(|it| it.created_s),
+        last_receipts,
+    };
     writeln!(salvage.notice, "{}", serde_json::json!(notice))?;
     salvage.notice.into_inner()?.sync_all()?;
     if let Some(backup) = salvage.backup {

@@ -117,7 +117,12 @@ impl Before {
             let fallback = section(key).and_then(|name| now.get(&name)).map(Vec::as_slice);
             change(dataset, key, [&bodies, &now].map(|rows| rows.get(key).map(Vec::as_slice)), fallback)
         };
-        let entries: Vec<Change> = keys.iter().filter(|key| bodies.get(*key) != now.get(*key)).map(entry).collect();
+        let mut entries: Vec<Change> = keys.iter().filter(|key| bodies.get(*key) != now.get(*key)).map(entry).collect();
+        for added in entries.iter_mut().take(changes::LISTED_MAX).filter(|it| dataset == ITEMS && it.action == "added")
+        {
+            let item = now.get(&added.subject).and_then(|body| from_body(body).ok()).map(item_record);
+            added.trail_fields = Change::between(ITEMS, "", &Value::Null, &item.unwrap_or_default()).fields;
+        }
         changes::write(transaction, who, at_ms, entries).await
     }
 }

@@ -1,5 +1,6 @@
 //! Stock documents: what they hold, when they may be posted, and the movements that they make.
 
+mod lines;
 mod movements;
 
 use std::collections::BTreeMap;
@@ -207,6 +208,7 @@ pub struct Document {
     pub is_full: bool,
     /// Quantities come from a scanner, no longer from the order or the invoice.
     pub is_scanned: bool,
+    #[serde(deserialize_with = "lines::read")]
     pub lines: Vec<Line>,
 }
 

@@ -15,6 +15,7 @@ use crate::frame::{ByeReason, Frame, Hello};
 use crate::gate::Seat;
 use crate::gate::refusals::Refusal;
 use crate::line::{Ended, Line};
+use crate::revocations::TURNED_OUT;
 use crate::session::Incident;
 use crate::transport::Duplex;
 
@@ -126,7 +127,7 @@ pub(super) async fn run(wiring: Wiring, sessions: Rc<RefCell<Sessions>>, duplex:
         biased;
         () = live.stop.cancelled() => stopped(&sessions, &peer),
         () = revoked(&seat) => {
-            let refusal = Refusal::new("revoked", format!("\"{}\" is no longer admitted", peer.name));
+            let refusal = Refusal::new("revoked", format!("\"{}\" {TURNED_OUT}", peer.name));
             wiring.refusals.note(&from, Some(&peer.name), &refusal);
             Stop::Refused(refusal)
         }

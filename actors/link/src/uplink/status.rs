@@ -53,6 +53,11 @@ impl UplinkStatus {
         self.since_ms = Some(Utc::now().timestamp_millis());
     }
 
+    /// Whether the last attempt was refused because this node has been revoked or replaced.
+    pub fn is_turned_out(&self) -> bool {
+        !self.connected && self.last_error.as_ref().is_some_and(|error| error.ends_with(crate::revocations::TURNED_OUT))
+    }
+
     pub(super) fn disconnected(&mut self, sentence: String) {
         if self.connected || self.since_ms.is_none() {
             self.since_ms = Some(Utc::now().timestamp_millis());

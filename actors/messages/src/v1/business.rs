@@ -217,6 +217,12 @@ impl Directory {
         format!("{}/{}", self.store_name(store), self.till_name_at(store, number).unwrap_or(number))
     }
 
+    /// When the machine of the till `S1/2` was last revoked.
+    pub fn revoked_ms(&self, till: &str) -> Option<i64> {
+        let (code, number) = till.split_once('/')?;
+        self.tills.get(&till_address(code, number)?)?.revoked_ms
+    }
+
     /// Whether the store `S1` or the till `S1/2` was closed. A till closes with its store; what has no record is open.
     pub fn is_closed(&self, node: &str) -> bool {
         let (code, number) = node.split_once('/').unwrap_or((node, ""));

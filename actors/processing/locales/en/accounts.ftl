@@ -391,5 +391,5 @@ refused-erased = This customer's personal data was erased, and the account is cl
 personal-title = Personal data
 personal-export = Download a copy for the customer
 personal-erase = Erase personal data
-personal-erase-note = The name, birthday, cards and phones are erased here and at every store. Points lapse. Receipts and movements of money stay, as accounting records.
+personal-erase-note = The name, birthday, cards and phones are erased from the customer's record, here and at every store. Points lapse. Receipts and the sealed account book stay as they were written, as accounting records.
 personal-erase-sure = This cannot be undone, not even by a restore.

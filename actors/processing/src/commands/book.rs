@@ -10,6 +10,7 @@ use std::time::Duration;
 use anyhow::Context;
 use domain::ledger::transfer::Moment;
 use migrations::database::{Database, Location};
+use migrations::trail::Action;
 use program::office::Office;
 use runtime::clock::Clock;
 use sea_orm::{ConnectOptions, ConnectionTrait};
@@ -23,8 +24,8 @@ use crate::machine::{Now, ROOT, day_of};
 use crate::seen::Seen;
 use crate::store::export::{ExportError, export as write_export, verify_export};
 use crate::store::verify::{Verified, VerifyError, verify};
-use crate::store::{DatabaseStore, Store};
-use crate::turn::{Queue, SCHEMA};
+use crate::store::{Block, DatabaseStore, Store};
+use crate::turn::{Queue, SCHEMA, TURN_LASTS};
 
 /// The connection must outlive any command, since the snapshot belongs to it.
 const SNAPSHOT_LASTS: Duration = Duration::from_secs(7 * 24 * 3600);
@@ -100,13 +101,25 @@ pub(crate) async fn change<R, E>(at: &Office, work: impl FnOnce(&mut Root, Now) 
 where
     anyhow::Error: From<E>,
 {
+    change_noted(at, work, |_, block| crate::recovery::actions_of(block)).await
+}
+
+/// The same, where `actions` says what the trail gets.
+pub(super) async fn change_noted<R, E>(
+    at: &Office,
+    work: impl FnOnce(&mut Root, Now) -> Result<R, E>,
+    actions: impl FnOnce(&R, &Block) -> Vec<Action>,
+) -> anyhow::Result<R>
+where
+    anyhow::Error: From<E>,
+{
     let _claim = at.claim()?;
     let clock = at.clock().await?;
     match at.location()? {
         Location::File(_) => {
             let file = at.folder()?.join(FILE);
             let store = DatabaseStore::open_sqlite(&file).await?;
-            let done = change_in(at, &store, &clock, Some(Seen::beside(&file)), work).await?;
+            let done = change_in(at, &store, &clock, Some(Seen::beside(&file)), work, actions).await?;
             store.close().await?;
             Ok(done)
         }
@@ -115,7 +128,7 @@ where
             let turn = queue.take_now().await.context("the account book cannot be opened")?;
             let turn = turn
                 .map_err(|holder| anyhow::anyhow!("{holder} is using the account book: stop it, or use its pages"))?;
-            let done = change_in(at, &turn.store(), &clock, None, work).await;
+            let done = change_in(at, &turn.store(), &clock, None, work, actions).await;
             turn.give_back().await;
             done
         }
@@ -130,7 +143,13 @@ pub(super) async fn restored(at: &Office) -> anyhow::Result<()> {
             let _claim = at.claim()?;
             Seen::beside(&at.folder()?.join(FILE)).declare_restored()?;
         }
-        Location::Postgres(_) => {
+        Location::Postgres(url) => {
+            // A dump has the lease of the process that ran at the time. Only a living process renews it.
+            let queue = Queue { url, holder: format!("the command of process {}", std::process::id()) };
+            match queue.take_now().await.context("the account book cannot be opened")? {
+                Ok(turn) => turn.give_back().await,
+                Err(_) => tokio::time::sleep(TURN_LASTS).await,
+            }
             let declare = |root: &mut Root, _| {
                 root.restored();
                 Ok::<(), Infallible>(())
@@ -149,6 +168,7 @@ async fn change_in<R, E>(
     clock: &Clock,
     seen: Option<Seen>,
     work: impl FnOnce(&mut Root, Now) -> Result<R, E>,
+    actions: impl FnOnce(&R, &Block) -> Vec<Action>,
 ) -> anyhow::Result<R>
 where
     anyhow::Error: From<E>,
@@ -162,7 +182,7 @@ where
     root.mark_time(now);
     let done = work(&mut root, now)?;
     if let Some(Sealed { block, pages, .. }) = writer.seal(&mut root, now) {
-        let actions = crate::recovery::actions_of(&block);
+        let actions = actions(&done, &block);
         let database = if actions.is_empty() { None } else { Some(at.open().await?) };
         store.append(block, pages).await?;
         if let Some(database) = database {

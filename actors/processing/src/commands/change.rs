@@ -5,13 +5,14 @@ use domain::ids::OperatorNumber;
 use domain::tender::Wallet;
 use program::office::Office;
 
-use super::book::change;
+use super::book::{change, change_noted};
 use super::{Asker, NewCustomer, OfWallet};
 use crate::desk::changes::{self, ChangeError, asked, wallet_by_number};
 use crate::desk::gift::{self, Batch};
 use crate::desk::words::{MONEY_ASSET, amount, birthday, decimal, new_operation, operation_of, operation_text};
 use crate::machine::customer::{CardState, Held};
 use crate::machine::root::{AskedFor, DeskError, Done, PeopleError};
+use crate::recovery::actions_of_gift_cards;
 
 pub(super) async fn add(new: NewCustomer) -> anyhow::Result<()> {
     let held = |wallet, asset, limit| Held { wallet, asset, limit };
@@ -118,12 +119,13 @@ pub(super) async fn budget(at: &Office, campaign: u32, asset: u32, most: Option<
 
 pub(super) async fn issue_gift(at: &Office, batch: Batch, by: String) -> anyhow::Result<()> {
     let random = gift::random(batch.count);
-    let numbers = change(at, |root, now| {
+    let issue = |root: &mut crate::machine::root::Root, now| {
         gift::check_label(root, &batch)?;
-        gift::issue(root, &batch, &random, &OperatorNumber(by), now)
-    });
-    for number in numbers.await? {
-        println!("{number}");
+        gift::issue(root, &batch, &random, &OperatorNumber(by.clone()), now)
+    };
+    let issued = change_noted(at, issue, |cards, _| actions_of_gift_cards(&by, cards)).await?;
+    for card in issued.iter().flat_map(|it| &it.customer.cards) {
+        println!("{}", card.number);
     }
     Ok(())
 }

@@ -7,12 +7,13 @@ use domain::ledger::{AccountId, AccountKind, LotTerms};
 use domain::loyalty::gift::{PREFIX_DIGITS_MAX, gift_number};
 use domain::tender::Wallet;
 use rand::RngExt as _;
+use serde::{Deserialize, Serialize};
 
 use super::changes::{asked, card};
 use super::words::{BadAmount, MONEY_ASSET, amount, new_operation};
 use crate::machine::Now;
 use crate::machine::customer::{Customer, Held};
-use crate::machine::root::{AskedFor, DeskError, PeopleError, Root};
+use crate::machine::root::{Asked, AskedFor, DeskError, PeopleError, Root};
 
 /// Limit per batch.
 pub const CARDS_MAX: usize = 10_000;
@@ -96,6 +97,13 @@ pub fn check_label(root: &Root, batch: &Batch) -> Result<(), GiftError> {
     }
 }
 
+/// A card as it was issued. Its number is random and may be printed already, so a restore must bring back this very one.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct IssuedCard {
+    pub customer: Customer,
+    pub(crate) load: Option<Asked>,
+}
+
 /// Issue a card for each of these random numbers.
 pub fn issue(
     root: &mut Root,
@@ -103,31 +111,34 @@ pub fn issue(
     random: &[u64],
     by: &OperatorNumber,
     now: Now,
-) -> Result<Vec<String>, GiftError> {
+) -> Result<Vec<IssuedCard>, GiftError> {
     if batch.value > 0 {
         root.check_gift_load(None, batch.value, now.moment.day).map_err(DeskError::Gift)?;
     }
-    let mut numbers = Vec::with_capacity(random.len());
+    let mut issued = Vec::with_capacity(random.len());
     for random in random {
         let number = gift_number(&batch.prefix, *random);
         let customer = Customer {
             name: batch.name(),
-            cards: vec![card(number.clone())],
+            cards: vec![card(number)],
             wallets: vec![Held { wallet: Wallet::Gift, asset: MONEY_ASSET, limit: 0 }],
             ..Customer::default()
         };
-        let owner = root.open_customer(customer)?;
+        let owner = root.open_customer(customer.clone())?;
+        let mut load = None;
         if batch.value > 0 {
             let account = AccountId::wallet(AccountKind::Gift, MONEY_ASSET, owner);
             let last = |days: i32| now.moment.day.saturating_add(days);
             let lot = batch.valid_days.map(|days| LotTerms { expires_on: last(days), ..LotTerms::NONE });
             let what = AskedFor::TopUp { account, amount: batch.value, tender: 0, lot };
-            asked(root, new_operation(), by.clone(), what, now)?;
+            let operation = new_operation();
+            asked(root, operation, by.clone(), what.clone(), now)?;
+            load = Some(Asked { operation, by: by.clone(), reference: 0, what });
         }
-        numbers.push(number);
+        issued.push(IssuedCard { customer: Customer { owner, ..customer }, load });
     }
     root.mark_time(now);
-    Ok(numbers)
+    Ok(issued)
 }
 
 /// Cryptographically random numbers.

@@ -278,7 +278,7 @@ impl Subordinate {
         u64::from(self.meta.inc) << MARK_DOCUMENTS_BITS | self.up.end.next.min((1 << MARK_DOCUMENTS_BITS) - 1)
     }
 
-    fn unheard(&self) -> impl Iterator<Item = u32> {
+    pub(crate) fn unheard(&self) -> impl Iterator<Item = u32> {
         self.tills.iter().copied().filter(|till| !self.heard.contains(till))
     }
 

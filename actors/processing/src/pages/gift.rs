@@ -17,7 +17,7 @@ use web::texts::Words;
 use super::{Accounts, Answer, Query, SCANNED_AT_ONCE, against, by, draw, field, look, told, typed_amount};
 use crate::desk::gift::{Batch, CARDS_AT_ONCE, NAME, block, check_label, issue, random};
 use crate::desk::{english, tables};
-use crate::recovery::DeskChange;
+use crate::recovery::{DeskChange, actions_of_gift_cards};
 
 pub(super) const PATH: &str = "/accounts/gift";
 
@@ -82,7 +82,8 @@ fn forms(words: &Words) -> Vec<Form> {
 
 pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
     let done = match text(&sent, ACTION) {
-        "issue" => issue_all(&page, &sent).await.map(|()| None),
+        // The cards are in the trail already, so the entry of the log needs none.
+        "issue" => issue_all(&page, &sent).await.map(|()| Some(DeskChange::GiftCards(Vec::new()))),
         "block" => {
             let number = text(&sent, "number").to_owned();
             super::change(&page, Vec::new(), move |root, _| {
@@ -113,9 +114,11 @@ async fn issue_all(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Resu
             if index == 0 {
                 check_label(root, &batch)?;
             }
-            issue(root, &batch, &part, &person, now).map(|_| ())
+            issue(root, &batch, &part, &person, now)
         });
-        issued.await?;
+        for action in actions_of_gift_cards(&page.visitor.name, &issued.await?) {
+            page.trail.note(action);
+        }
     }
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! Entries for the log of changes. The book is a database of its own, so an entry follows its change; the book's
 //! statements stay the record of every amount.
 
+use domain::loyalty::phone::masked;
 use migrations::changes::{self, Change};
 use serde_json::{Map, Value, json};
 use web::forms::Filled;
@@ -11,11 +12,6 @@ use crate::desk::words::{card_word, decimal, wallet_word};
 use crate::machine::Now;
 use crate::machine::root::Root;
 use crate::recovery::{AREA, DeskChange};
-
-/// A whole number is enough to pay with.
-pub(super) fn masked(number: &str) -> String {
-    format!("…{}", number.get(number.len().saturating_sub(4)..).unwrap_or_default())
-}
 
 /// What an administrator can change about a customer.
 pub(super) fn customer(root: &Root, owner: u64, now: Now) -> Value {
@@ -61,7 +57,7 @@ pub(super) async fn write<R>(
 
 pub(super) async fn write_change<R>(page: &Page<R, Accounts>, change: Change, redo: Option<DeskChange>) {
     let subject = change.subject.clone();
-    let change = Change { redo: redo.as_ref().map(DeskChange::redo), ..change };
+    let change = Change { redo: redo.as_ref().map(DeskChange::redo).or(change.redo.clone()), ..change };
     let written = async {
         let transaction = page.log.begin().await?;
         if let Some(urgent) = redo.as_ref().and_then(DeskChange::urgent_part) {

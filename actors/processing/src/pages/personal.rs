@@ -4,6 +4,7 @@ use actix_web::HttpResponse;
 use actix_web::http::header;
 use actix_web::web::Path;
 use migrations::changes::Change;
+use migrations::trail::{LOG_ONLY, Redo};
 use serde_json::{Value, json};
 use web::forms::{Form, button};
 use web::page::Page;
@@ -81,7 +82,7 @@ async fn copy_of(page: &Keeper, owner: u64) -> Answer {
             "state": tables::state_text(&english(), &record), "cards": cards, "wallets": wallets, "changes": changes,
         }));
     }
-    log::write_change(page, entry(owner, "exported"), None).await;
+    log::write_change(page, entry(owner, "exported").redone_by(Redo::step(LOG_ONLY, &())), None).await;
     let body = format!("{:#}", json!({ "at": page.clock.now(), "records": copies }));
     Ok(HttpResponse::Ok()
         .content_type("application/json")

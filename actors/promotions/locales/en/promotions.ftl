@@ -276,6 +276,7 @@ bad-member = “{ $given }” does not fit: write a name, a colon, and its membe
 bad-one-of = Fill in exactly one of these: { $given }.
 bad-past = it has passed already
 bad-not-earlier = only what is published can be ended, and only earlier than planned
+bad-years-ahead = that is more than { $max } years ahead: check the year
 bad-stack = a price or a set cannot go on top of others; let the other promotion go on top of this one
 bad-receipt-limit = a discount of the receipt has no pieces; give its step a sum instead
 bad-endless-gift = a gift without a purchase needs this limit

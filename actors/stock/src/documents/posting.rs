@@ -16,7 +16,7 @@ use sea_orm::DbErr;
 use uuid::Uuid;
 
 use super::{answers, find, get, note, note_in_trail, store};
-use crate::ledger::{self, Booking, Cause, Stored};
+use crate::ledger::{self, Booking, Cause, ITEMS_AT_ONCE, Stored};
 use crate::rows::{self, values};
 use crate::sales::FRESH;
 use crate::{Change, Error, catalogue, setup};
@@ -62,11 +62,15 @@ pub(super) async fn post(change: &Change, who: &str, mut document: Document) -> 
     if document.kind != Kind::Order {
         begin_keeping(change, &document).await?;
     }
-    book(change, &document, [reversals, document.movements()].concat(), Cause::Document(document.id)).await?;
+    let mut movements = document.movements();
+    movements.append(&mut reversals);
+    book(change, &document, movements, Cause::Document(document.id)).await?;
     if document.replaces != 0 {
         begin_later(change, &get(to, document.replaces).await?).await?;
     }
-    setup::learn(change, &document).await?;
+    for lines in document.lines.chunks(ITEMS_AT_ONCE) {
+        setup::learn(change, &document, lines).await?;
+    }
     update_basis(change, &document).await?;
     Ok(document)
 }
@@ -99,18 +103,19 @@ fn check_reversal(document: &Document, answers: &[Document]) -> Result<(), Mista
     Ok(())
 }
 
-/// Adds what follows from the catalogue, the recipes and the stock.
-async fn complete(change: &Change, document: &mut Document) -> Result<(), Error> {
-    let (to, at) = (&change.to, document.at.unwrap_or(change.now));
-    let codes: BTreeSet<String> = document.lines.iter().map(|line| line.item.clone()).collect();
-    let items: BTreeMap<String, Item> = catalogue::items(to, codes.iter().map(String::as_str).collect()).await?;
-    let recipes = setup::recipes_of(to, codes.iter().map(String::as_str).collect()).await?;
+/// Adds what follows from the catalogue and the recipes to the lines from the index `first` on, [`ITEMS_AT_ONCE`] of them.
+async fn complete_lines(change: &Change, document: &mut Document, first: usize) -> Result<(), Error> {
+    let to = &change.to;
+    let at = document.at.unwrap_or(change.now);
+    let codes = BTreeSet::from_iter(document.lines[first..].iter().take(ITEMS_AT_ONCE).map(|line| line.item.as_str()));
+    let items: BTreeMap<String, Item> = catalogue::items(to, codes.iter().copied().collect()).await?;
     // Goods that have left the catalogue may still be in stock.
-    let gone = codes.iter().filter(|code| !items.contains_key(*code)).map(String::as_str).collect();
+    let gone = codes.iter().copied().filter(|code| !items.contains_key(*code)).collect();
     let stocked = ledger::balances(to, &document.store, gone).await?;
+    let recipes = setup::recipes_of(to, codes).await?;
     let tax = read_tax_rules(to, Some(&document.store)).await?;
     let kind = document.kind;
-    for (line, number) in document.lines.iter_mut().zip(1..) {
+    for (line, number) in document.lines[first..].iter_mut().take(ITEMS_AT_ONCE).zip(first + 1..) {
         let (item, field) = (items.get(&line.item), format!("{number}.item"));
         if item.is_none() && kind != Kind::Arrival && !stocked.contains_key(&line.item) {
             return Err(mistake!(field, "bad-item", given = line.item).into());
@@ -135,7 +140,18 @@ async fn complete(change: &Change, document: &mut Document) -> Result<(), Error>
                 line.expires.or(shelf_life.and_then(|days| at.date_naive().checked_add_days(Days::new(days.into()))));
         }
     }
-    if kind == Kind::Count && document.is_full {
+    Ok(())
+}
+
+/// Adds what follows from the catalogue, the recipes and the stock.
+async fn complete(change: &Change, document: &mut Document) -> Result<(), Error> {
+    for first in (0..document.lines.len()).step_by(ITEMS_AT_ONCE) {
+        complete_lines(change, document, first).await?;
+    }
+    if document.kind == Kind::Count && document.is_full {
+        let to = &change.to;
+        let at = document.at.unwrap_or(change.now);
+        let codes = BTreeSet::from_iter(document.lines.iter().map(|line| line.item.clone()));
         let text = format!(
             "SELECT item FROM stock_movement WHERE store = ? AND place = ? AND at_ms <= ? GROUP BY item HAVING {} <> 0",
             rows::sum("quantity")

@@ -236,7 +236,7 @@ pub(super) async fn upload(visit: &Visit) -> Answer {
     if !visit.visitor.stores.has(&draft.store) {
         return Ok(Reply::NotYours);
     }
-    visit.stock().read_lines(&mut draft, visit.body.clone()).await?;
+    visit.stock().read_lines(&mut draft, visit.take_body()).await?;
     scans::fill_prices(visit.db(), &mut draft, &visit.visitor.stores).await?;
     Ok(Reply::Go(address_of(visit.stock().save(&visit.visitor.name, draft).await?.id, "saved")))
 }

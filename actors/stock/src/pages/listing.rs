@@ -109,7 +109,7 @@ pub(super) async fn create(visit: &Visit) -> Answer {
 
 /// Takes a new document as JSON. It is posted if its `state` says so.
 pub(super) async fn enter(visit: &Visit) -> Answer {
-    let read = serde_json::from_slice::<Document>(&visit.body);
+    let read = serde_json::from_slice::<Document>(&visit.take_body());
     let document = Document { id: 0, version: 0, ..read.map_err(|error| mistake!("", "bad-json", why = error))? };
     if !visit.stores().await?.contains(&document.store) {
         return Err(mistake!("store", "bad-store", given = sheets::excerpt(&document.store)).into());

@@ -81,7 +81,7 @@ pub(super) async fn items(visit: &Visit) -> Answer {
 
 pub(super) async fn scans(visit: &Visit) -> Answer {
     let scans: Vec<Scan> =
-        serde_json::from_slice(&visit.body).map_err(|error| mistake!("", "bad-json", why = error))?;
+        serde_json::from_slice(&visit.take_body()).map_err(|error| mistake!("", "bad-json", why = error))?;
     check_count("lines", scans.len(), BATCH_MAX)?;
     let results = visit.stock().take_scans(&visit.visitor.name, &visit.visitor.stores, visit.asked.now, &scans).await?;
     let names = Names::of(visit.db(), results.iter().flatten().map(|taken| taken.item.as_str()).collect()).await?;

@@ -1,7 +1,7 @@
 //! A request for a stock page, and what all views need to answer it.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
 use domain::mistake;
@@ -47,7 +47,7 @@ pub(super) struct Visit {
     pub(super) visitor: Visitor,
     pub(super) words: Words,
     /// Of a request that is not a form.
-    pub(super) body: Vec<u8>,
+    body: Mutex<Vec<u8>>,
     pub(super) told: Told,
 }
 
@@ -86,7 +86,12 @@ impl Visit {
         let words = Words::new(&crate::TEXTS, asked.language);
         let visitor = Visitor { language: asked.language, ..Visitor::new(asked.who.clone(), asked.role, stores) };
         let told = Told::done(words.find(&format!("done-{}", text(&asked.query, "done"))));
-        Visit { office, asked, visitor, words, body, told }
+        Visit { office, asked, visitor, words, body: Mutex::new(body), told }
+    }
+
+    /// A large body must not stay in memory beside all that is made of it.
+    pub(super) fn take_body(&self) -> Vec<u8> {
+        std::mem::take(&mut self.body.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     pub(super) fn stock(&self) -> &Stock {

@@ -101,7 +101,8 @@ impl Accounts {
         if let Identified::Customer(customer) = &answered.identified {
             let known = Input::Known(Box::new(KnownCustomer {
                 owner: customer.owner,
-                name: customer.name.clone(),
+                // Nothing can be erased from the journal, and no rule needs the name.
+                name: String::new(),
                 tier: customer.tier.clone(),
                 birthday: customer.birthday,
                 first_purchase: customer.first_purchase,

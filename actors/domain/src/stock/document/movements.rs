@@ -34,7 +34,7 @@ impl Document {
         if self.kind == Kind::Count {
             return self.counts();
         }
-        let mut all = Vec::new();
+        let mut all = Vec::with_capacity(self.lines.len());
         for (nth, line) in self.lines.iter().enumerate() {
             let out = |kind| self.movement(nth, 0, kind, -line.quantity);
             match self.kind {

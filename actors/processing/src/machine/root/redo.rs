@@ -61,6 +61,12 @@ impl Root {
         RedoOutcome::done_if(is_done)
     }
 
+    /// Returns whether the gift card is back. A store may have brought it back already, in a later state.
+    pub(crate) fn issue_again(&mut self, card: &Customer, load: Option<&Asked>, now: Now) -> bool {
+        let exists = self.customer(card.owner).is_some() || self.edit_again(card) == RedoOutcome::Done;
+        exists && load.is_none_or(|load| self.ask_again(load, now) == RedoOutcome::Done)
+    }
+
     fn has_posted(&self, operation: OperationId) -> bool {
         self.book.ledger.known(operation.line(1)).is_some_and(|known| known.is_posted())
     }

@@ -36,6 +36,12 @@ impl Subordinate {
         }
     }
 
+    /// Stops waiting for a till that will never report, because it was closed or revoked.
+    pub(crate) fn excuse(&mut self, till: u32, now: Now) {
+        self.heard.insert(till);
+        self.settle_trust(now);
+    }
+
     /// Return the available right on a wallet to the root.
     pub(super) fn return_right(&mut self, wallet: AccountId, now: Now) {
         let right = wallet.at(AccountKind::Escrow, self.me);

@@ -9,6 +9,7 @@ use actix_web::web::Payload;
 use actix_web::{HttpRequest, HttpResponse};
 use domain::ids::OperatorNumber;
 use domain::ledger::{AccountId, OperationId};
+use domain::loyalty::phone::masked;
 use domain::word::word_of;
 use migrations::trail::Action;
 use serde_json::json;
@@ -24,7 +25,6 @@ use crate::machine::Now;
 use crate::machine::customer::{CardState, Customer};
 use crate::machine::root::{Asked, Done, Root};
 use crate::pages::Accounts;
-use crate::pages::log::masked;
 use crate::recovery::{AREA, DeskChange};
 
 /// How long a caller waits for stores to return what was recalled.

@@ -1,0 +1,63 @@
+//! Shifts that nobody will close, because their till was lost or replaced. Their drawers were never counted.
+
+use std::time::Duration;
+
+use migrations::{incidents, rows};
+use program::feature::Host;
+use runtime::chore::Chore;
+use runtime::spec::ChildSpec;
+use sea_orm::DbErr;
+use uuid::Uuid;
+
+const CHECK_INTERVAL: Duration = Duration::from_secs(10);
+/// A shift ends after a day, and a shop may leave its last one open over a weekend.
+const OPEN_MAX_MS: i64 = 4 * 86_400_000;
+const KIND: &str = "shift_abandoned";
+
+/// Of each till, the last two shifts are looked at.
+const UNCLOSED: &str = "SELECT s.store, s.till, s.shift, s.opened_ms, t.shift FROM till_state t \
+                        CROSS JOIN shift s WHERE s.store = t.store AND s.till = t.till AND s.shift IN (t.shift, t.shift - 1) \
+                        AND s.closed_ms IS NULL AND s.opened_ms IS NOT NULL";
+
+/// Makes one incident of each such shift.
+pub fn watch(host: &Host) -> ChildSpec<Chore> {
+    let database = host.database.clone();
+    let directory = host.directory.clone();
+    let clock = host.clock.clone();
+    Chore::spec("trade/shifts", CHECK_INTERVAL, CHECK_INTERVAL, async move || {
+        let directory = directory.current();
+        let mut found = Vec::new();
+        for (store, till, shift, opened_ms, latest) in
+            rows::<(String, i64, i64, i64, i64)>(&database.reader, UNCLOSED, []).await?
+        {
+            let name = format!("{store}/{till}");
+            let why = if shift < latest {
+                "its till has opened another"
+            } else if directory.revoked_ms(&name).is_some_and(|revoked_ms| revoked_ms > opened_ms) {
+                "its till was revoked"
+            // A script moves its clock by days while its shifts stay open.
+            } else if clock.is_system() && clock.now_ms() - opened_ms > OPEN_MAX_MS {
+                "four days have passed"
+            } else {
+                continue;
+            };
+            let text = format!(
+                "Shift {shift} of till {till} was not closed, and {why}. Count its drawer against the report of shifts."
+            );
+            found.extend(incidents::row(
+                KIND,
+                Uuid::nil(),
+                (store, till),
+                clock.now_ms(),
+                &format!("{name}/{shift}"),
+                text,
+            ));
+        }
+        if !found.is_empty() {
+            let transaction = database.begin().await?;
+            incidents::write(&transaction, found).await?;
+            transaction.commit().await?;
+        }
+        Ok::<(), DbErr>(())
+    })
+}

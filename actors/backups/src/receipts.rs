@@ -1,0 +1,53 @@
+//! Receipts that a server had before a restore, and that no till or store has delivered again.
+
+use std::collections::BTreeMap;
+
+use migrations::{node_settings, rows};
+use sea_orm::{ConnectionTrait, DbErr};
+use serde::Serialize;
+
+const SETTING: &str = "restore_receipts";
+
+/// The number of each till's last receipt, by the till's name.
+pub(crate) type LastReceipts = BTreeMap<String, i64>;
+
+#[derive(Serialize)]
+pub(crate) struct MissingReceipts {
+    pub(crate) till: String,
+    pub(crate) first: i64,
+    pub(crate) last: i64,
+}
+
+async fn stored(db: &impl ConnectionTrait) -> Result<LastReceipts, DbErr> {
+    let found = rows::<(String, i64, i64)>(db, "SELECT store, till, last_sequence FROM till_state", []).await?;
+    Ok(found.into_iter().map(|(store, till, last)| (format!("{store}/{till}"), last)).collect())
+}
+
+/// Raises the numbers of `known` to those of `more`.
+pub(crate) fn merge(known: &mut LastReceipts, more: LastReceipts) {
+    for (till, last) in more {
+        known.entry(till).and_modify(|known| *known = last.max(*known)).or_insert(last);
+    }
+}
+
+/// What a database has or still awaits, as far as it can be read.
+pub(crate) async fn known(db: &impl ConnectionTrait) -> LastReceipts {
+    let mut known = stored(db).await.unwrap_or_default();
+    merge(&mut known, node_settings::read(db, SETTING).await.unwrap_or_default());
+    known
+}
+
+pub(crate) async fn await_again(db: &impl ConnectionTrait, known: &LastReceipts) -> Result<(), DbErr> {
+    node_settings::write(db, SETTING, known).await
+}
+
+pub(crate) async fn missing(db: &impl ConnectionTrait) -> Result<Vec<MissingReceipts>, DbErr> {
+    let awaited: LastReceipts = node_settings::read(db, SETTING).await?;
+    let stored = stored(db).await?;
+    let gaps = awaited.into_iter().map(|(till, last)| MissingReceipts {
+        first: stored.get(&till).unwrap_or(&0) + 1,
+        till,
+        last,
+    });
+    Ok(gaps.filter(|gap| gap.first <= gap.last).collect())
+}

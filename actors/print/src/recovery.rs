@@ -1,0 +1,30 @@
+//! The print queue of a store server after a restore. The trail has each job when it arrives and when it is finished.
+
+use std::path::PathBuf;
+
+use actix::Message;
+use migrations::trail::{Action, Redo};
+use program::recovery::TrailWriter;
+
+use crate::queue::Job;
+
+/// It sorts before the restaurant's kind, so the queue knows its tickets again before their orders offer them anew.
+pub(crate) const REDO: &str = "kitchen";
+
+#[derive(Clone)]
+pub(crate) struct RecoveryPorts {
+    pub(crate) trail: TrailWriter,
+    /// It exists at the first start after a restore.
+    pub(crate) notice_file: PathBuf,
+}
+
+impl RecoveryPorts {
+    pub(crate) fn note(&self, job: &Job) {
+        self.trail.note(Action::unlisted(Redo::step(REDO, job)));
+    }
+}
+
+/// Sender: the recovery after a restore. Answer: an error is a sentence. Repeat: yes.
+#[derive(Debug, Message)]
+#[rtype(result = "Result<(), String>")]
+pub(crate) struct RedoJob(pub(crate) Job);

@@ -1,0 +1,36 @@
+//! A document as its row has it: JSON, or for a long one that JSON compressed with Zstandard, in Base64.
+//!
+//! A value is copied four times on its way into a database, which is too much for 16 MB.
+
+use std::io::{BufReader, BufWriter};
+
+use data_encoding::BASE64;
+use domain::stock::document::Document;
+use sea_orm::DbErr;
+
+use crate::rows::{from_json, to_json, unreadable};
+
+const PLAIN_LINES_MAX: usize = 5_000;
+
+pub(super) fn encode(document: &Document) -> Result<String, DbErr> {
+    if document.lines.len() <= PLAIN_LINES_MAX {
+        return Ok(to_json(document));
+    }
+    let compress = || {
+        let mut writer = BufWriter::new(zstd::Encoder::new(Vec::new(), 1)?);
+        serde_json::to_writer(&mut writer, document)?;
+        writer.into_inner()?.finish()
+    };
+    compress()
+        .map(|bytes| BASE64.encode(&bytes))
+        .map_err(|error| DbErr::Custom(format!("a document cannot be compressed: {error}")))
+}
+
+pub(super) fn decode(body: &str) -> Result<Document, DbErr> {
+    if body.starts_with('{') {
+        return from_json(body);
+    }
+    let compressed = BASE64.decode(body.as_bytes()).map_err(unreadable)?;
+    let json = zstd::Decoder::new(compressed.as_slice()).map_err(unreadable)?;
+    serde_json::from_reader(BufReader::new(json)).map_err(unreadable)
+}
