@@ -40,7 +40,12 @@ impl Visitor {
     }
 
     pub(crate) async fn sign_in(at: &str, name: &str, password: &str) -> Option<Visitor> {
-        let client = Client::builder().redirect(redirect::Policy::none()).build().expect("a client");
+        // A server closes a connection that has been idle for five seconds, maybe just when it is used again.
+        let client = Client::builder()
+            .redirect(redirect::Policy::none())
+            .pool_idle_timeout(std::time::Duration::from_secs(2))
+            .build()
+            .expect("a client");
         let nobody = Visitor { at: at.to_owned(), language: "en", session: String::new(), client };
         let form = [("name", name), ("password", password), ("next", "/")];
         let answer = nobody.form("/sign-in", &form).send().await.expect("an answer");

@@ -2,7 +2,7 @@
 
 use futures_util::future::join_all;
 use reqwest::StatusCode;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::shop::{ADMIN_PASSWORD, Shop};
 use crate::catering::visitor::Visitor;
@@ -64,16 +64,26 @@ fn the_longest_delivery_is_posted_within_five_times_its_size() {
                 &[("do", "supplier"), ("name", "Dairy"), ("lead_days", "2"), ("interval_days", "7")],
             )
             .await;
-        let line = json!({
-            "item": "MILK", "quantity": "12.000", "expected": "12.000", "price": "10.50", "invoiced": "126.00",
-            "vat": "10", "expires": "2099-06-01", "article": "DAIRY-WHOLE-MILK-1000-ML",
-        });
-        let lines = vec![line.to_string(); 100_000].join(",");
+        let items =
+            (0..2_500).map(|nth| json!({ "code": format!("{nth:04}"), "name": "Milk", "price": "15.00", "vat": "10" }));
+        let published: Value = shop
+            .post("items", Value::from_iter(items.clone().chain(items.take(1))).to_string())
+            .await
+            .json()
+            .await
+            .unwrap();
+        assert_eq!([&published["changed"], &published["unchanged"]], [2_500, 1]);
+        let rest = r#""quantity":"12.000","expected":"12.000","price":"10.50","invoiced":"126.00","vat":"10","expires":"2099-06-01""#;
+        let line = |nth| format!(r#"{{"item":"{:04}","article":"DAIRY-WHOLE-MILK-1000-ML",{rest}}}"#, nth % 2_500);
+        let lines = Vec::from_iter((0..100_000).map(line)).join(",");
         let delivery = format!(r#"{{"kind":"delivery","store":"S1","party":"1","state":"posted","lines":[{lines}]}}"#);
         let allowed_mib = hq.peak_memory_mib() + ((5 * delivery.len() as u64) >> 20);
         assert_eq!(shop.post("stock/documents", delivery).await.status(), StatusCode::OK);
         assert!(hq.peak_memory_mib() <= allowed_mib, "{} MiB of {allowed_mib}", hq.peak_memory_mib());
-        assert_eq!(admin.json("/stock?store=S1&format=json").await[0]["quantity"], "1200000");
+        let stock = admin.json("/stock?store=S1&format=json").await;
+        assert_eq!(stock.as_array().unwrap().iter().filter(|row| row["quantity"] == "480").count(), 2_500);
+        let digits: String = admin.page("/stock?store=S1").await.chars().filter(char::is_ascii_digit).collect();
+        assert!(digits.contains("1260000000"), "the store's stock is worth 12,600,000.00");
         assert!(admin.page("/stock/document?id=1").await.contains("Milk"));
     });
 }

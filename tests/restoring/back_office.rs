@@ -144,17 +144,16 @@ impl Trial {
     }
 
     pub(super) async fn install_licence(&mut self) {
-        let name = self.name("Licensee");
-        let key = self.company.path(&name);
+        let serial = self.name("7");
+        let key = self.company.path(&serial);
         output_of(Command::new(binary("hq-node")).args(["licence", "keygen", "--development", "--out"]).arg(&key))
             .expect("there is a key");
-        let terms =
-            format!("--customer {name} --serial {} --seats store=20 --seats service=5 --seats show=5", self.serial);
+        let terms = format!("--customer Acme --serial {serial} --seats store=20 --seats service=5 --seats show=5");
         let mut issue = Command::new(binary("hq-node"));
         issue.args(["licence", "issue", "--key"]).arg(key).args(terms.split(' '));
         let licence = output_of(&mut issue).expect("it is issued");
         self.company.office().submit("/licence", &[("do", "install"), ("licence", &licence)]).await;
-        self.history.licensee = Some(name);
+        self.history.licence_serial = Some(serial);
     }
 
     pub(super) async fn clear_scale(&mut self) {

@@ -54,11 +54,9 @@ impl Trial {
             soon(async || self.till_equals_head_office(store).await).await;
         }
         self.check_offers().await;
-        if let Some(licensee) = &self.history.licensee {
-            until("the licence", async || {
-                self.company.office().page("/licence").await.contains(licensee).then_some(())
-            })
-            .await;
+        if let Some(serial) = &self.history.licence_serial {
+            let status = self.company.command("hq", &["licence", "status"]);
+            assert!(status.contains(serial), "the licence {serial} is gone: {status}");
         }
         for grant in self.history.revoked.clone() {
             assert!(!self.works(&grant).await, "{grant:?} was revoked, and works");

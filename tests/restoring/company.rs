@@ -174,7 +174,8 @@ impl Company {
         let machine = format!("{}-{number}", store.code());
         let above = format!("ws://{}", self.address(store));
         let settings = format!(
-            "roles = [\"till\"]\nstore = {:?}\nproduct = {:?}\n[till]\nnumber = {number}\nserver = \"{above}/link\"\n",
+            "roles = [\"till\"]\nstore = {:?}\nproduct = {:?}\nlisten = \"\"\nballast_mib = 0\n\
+             [till]\nnumber = {number}\nserver = \"{above}/link\"\n",
             store.code(),
             store.product(),
         );

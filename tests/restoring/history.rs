@@ -130,7 +130,7 @@ pub(super) struct History {
     pub(super) uncooked: BTreeSet<String>,
 
     pub(super) gift_batches: Vec<GiftBatch>,
-    pub(super) licensee: Option<String>,
+    pub(super) licence_serial: Option<String>,
     pub(super) sessions: Vec<SessionId>,
     pub(super) taken_seats: BTreeSet<Seat>,
     pub(super) reservations: Vec<Reservation>,

@@ -10,6 +10,7 @@ use super::company::Server::{HeadOffice, Shop};
 use super::counter::Till;
 use super::history::{Action, Evidence, GiftBatch, Grant, Trial};
 use super::trade::WALLET_CARD;
+use crate::catering::cafe::until;
 
 impl Grant {
     pub(super) fn name(&self) -> String {
@@ -122,7 +123,11 @@ impl Trial {
     pub(super) async fn add_customer(&mut self) {
         let card = self.name("7000000");
         let name = self.name("Customer");
-        self.company.office().submit("/accounts", &[("do", "add"), ("name", &name), ("card", &card)]).await;
+        let form = [("do", "add"), ("name", &name), ("card", &card)];
+        until("the stores have reported to the accounts", async || {
+            self.company.office().post("/accounts", &form).await.ok()
+        })
+        .await;
         let page = self.customer_page(&card).await;
         self.history.take_number(&page);
         self.history.expect(HeadOffice, &name, &format!("/api/accounts/customers/{card}"), Evidence::Has(name.clone()));

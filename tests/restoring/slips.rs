@@ -1,5 +1,8 @@
 //! Wrong clocks and dates, stolen tills, and visitors who ask for too much.
 
+use std::path::Path;
+use std::process::Command;
+
 use chrono::{Local, TimeDelta};
 use messages::v1::till::{Answer, TillCommand};
 use reqwest::{Method, StatusCode};
@@ -14,6 +17,7 @@ use super::trade::{BOOKINGS, plan, set_up_venue};
 use crate::catering::cafe::until;
 use crate::catering::visitor::{PASSWORD, Visitor};
 use crate::managing::shows;
+use crate::processes::program::{Program, binary, output_of};
 use crate::sandbox::in_system;
 
 async fn sell_milk(till: &Till) -> messages::v1::receipt::Receipt {
@@ -21,6 +25,7 @@ async fn sell_milk(till: &Till) -> messages::v1::receipt::Receipt {
 }
 
 #[test]
+#[ignore = "needs faketime"]
 fn a_till_that_is_a_year_ahead_asks_raises_an_alarm_and_keeps_to_the_stores_day() {
     in_system(async {
         let company = Company::with_stores(Storage::Files, &[Shop]).await;
@@ -35,8 +40,17 @@ fn a_till_that_is_a_year_ahead_asks_raises_an_alarm_and_keeps_to_the_stores_day(
         for till in [company.till(Shop), &fast] {
             assert!(sell_milk(till).await.business_day <= Local::now().date_naive());
         }
-        shows(company.office(), "/incidents", "The clock of till 2 is off").await;
         fast.kill().await;
+
+        // The alarm goes by the clock of the whole machine.
+        let library = output_of(Command::new("faketime").args(["-m", "-f", "+0", "printenv", "LD_PRELOAD"])).unwrap();
+        let preload = format!("LD_PRELOAD={}", library.trim());
+        let program = binary("store-node");
+        let settings = company.settings_file("S1-2");
+        let faked = [&preload, "FAKETIME=+365d", "FAKETIME_DONT_FAKE_MONOTONIC=1"];
+        let run = [program.to_str().unwrap(), "run", "--config", settings.to_str().unwrap()];
+        let _running = Program::begin(Path::new("env"), &[&faked[..], &run].concat(), company.path("fast.log"));
+        shows(company.office(), "/api/v1/alarms", "clock_wrong").await;
         company.close().await;
     });
 }

@@ -39,6 +39,10 @@ pub fn grow(host: &mut Host, modules: Option<Vec<String>>) -> Grown {
     let (next, room) = (host.answer.clone(), Semaphore::new(CHECK_INS_MAX));
     host.answer = Arc::new(CheckIns { authority: authority.clone(), next, room });
     let pages = crate::pages::pages(authority.clone());
+    let for_restores = authority.clone();
+    host.restore_steps.redo(crate::registry::REDO, async move |licence| {
+        Ok(for_restores.registry().await?.install_again(&licence).await?)
+    });
     let for_closed = authority.clone();
     let drop_closed = async move || for_closed.drop_closed_stores().await;
     let refresh = async move || authority.refresh().await;

@@ -6,6 +6,8 @@ use std::sync::Arc;
 use domain::ids::{StoreId, TillId};
 use migrations::database::Database;
 use migrations::entity::licence_store::{Column, Entity, Model};
+use migrations::trail::{self, Action, Redo};
+use program::recovery::RedoOutcome;
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{
@@ -17,10 +19,14 @@ use crate::check_in::{CheckIn, Grant};
 use crate::documents::Licence;
 use crate::keys::SecretKey;
 use crate::pool::{Pool, Refused, Share};
+use crate::reason::Reason;
 use crate::signed::Signed;
 use crate::state::{self, from_json, to_json};
 
 const POOL: &str = "pool";
+const AREA: &str = crate::RECOVERY.area;
+/// The kind of [`Redo`] whose state is a licence.
+pub(crate) const REDO: &str = "licence";
 /// Per transaction.
 const SWEPT_MAX: u64 = 100;
 
@@ -89,11 +95,28 @@ impl Registry {
     }
 
     pub async fn install(&self, licence: &Signed<Licence>) -> Outcome<Pool> {
-        self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await
+        let pool = self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await?;
+        self.note(Action::new(AREA, "added", licensee(&pool)).redone_by(Redo::step(REDO, licence))).await?;
+        Ok(pool)
+    }
+
+    /// After a restore, a store may have brought this licence back already, or a newer one.
+    pub(crate) async fn install_again(&self, licence: &Signed<Licence>) -> Result<RedoOutcome, DbErr> {
+        match self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await {
+            Ok(_) | Err(RegistryError::Refused(Refused::Licence(Reason::Older))) => Ok(RedoOutcome::Done),
+            Err(RegistryError::Refused(_)) => Ok(RedoOutcome::Lost),
+            Err(RegistryError::Database(error)) => Err(error),
+        }
+    }
+
+    async fn note(&self, action: Action) -> Outcome<()> {
+        Ok(trail::write(&self.database.writer, &action).await.map(drop)?)
     }
 
     pub async fn remove(&self) -> Outcome<Pool> {
-        self.change_pool(Pool::remove).await
+        let pool = self.change_pool(Pool::remove).await?;
+        self.note(Action::new(AREA, "removed", licensee(&pool))).await?;
+        Ok(pool)
     }
 
     /// `report` must be [within limits](CheckIn::is_within_limits).
@@ -102,11 +125,13 @@ impl Registry {
     }
 
     pub async fn drop_store(&self, store: &StoreId) -> Outcome<()> {
-        self.change_share(store, Pool::drop_store).await
+        self.change_share(store, Pool::drop_store).await?;
+        self.note(Action::new(AREA, "removed", store.as_str())).await
     }
 
     pub async fn drop_machine(&self, store: &StoreId, till: TillId) -> Outcome<()> {
-        self.change_share(store, |pool, share| pool.drop_machine(share, till)).await
+        self.change_share(store, |pool, share| pool.drop_machine(share, till)).await?;
+        self.note(Action::new(AREA, "removed", &format!("{store}/{till}"))).await
     }
 
     async fn change_pool(&self, rule: impl Fn(&mut Pool) -> Result<(), Refused>) -> Outcome<Pool> {
@@ -159,6 +184,10 @@ impl Registry {
         transaction.commit().await?;
         Ok(answer?)
     }
+}
+
+fn licensee(pool: &Pool) -> &str {
+    pool.terms().map_or("", |terms| &terms.customer)
 }
 
 async fn shares(db: &impl ConnectionTrait, query: Select<Entity>) -> Result<Vec<Share>, DbErr> {

@@ -296,6 +296,7 @@ impl Book {
         if before.is_none() {
             // Whoever must enter it again after a restore needs to know what it was.
             change.fields = differences(&Value::Null, &body);
+            change.trail_fields = change.fields.keys().map(|name| (name.clone(), json!([null, body[name]]))).collect();
         }
         if action == "ended" {
             change.redo = Some(recovery::of_ending(who, record, state));

@@ -27,7 +27,7 @@ const KEPT_MAX: u32 = 1_000;
 fn fields(words: &Words, scheduler: &Scheduler) -> Vec<Field> {
     let mut fields = vec![
         Field::new("every_minutes", words.say("field-every-minutes"), Kind::Whole),
-        Field::new("folder", words.say("field-folder"), Kind::Text).optional().help(words.say("folder-help")),
+        Field::new("folder", words.say("field-folder"), Kind::Text).optional(),
         Field::new("keep_last", words.say("field-keep-last"), Kind::Whole),
         Field::new("keep_days", words.say("field-keep-days"), Kind::Whole),
     ];
@@ -78,6 +78,7 @@ pub(super) async fn sections(page: &Admin) -> anyhow::Result<Vec<Section>> {
             (words.say("field-folder"), scheduler.folder(&schedule).display().to_string()),
         ];
     } else {
+        setting.note = words.say("folder-help");
         setting.forms.push(form(words, scheduler, &schedule));
     }
     Ok(vec![stored, setting])
