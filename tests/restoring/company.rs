@@ -234,7 +234,7 @@ impl Company {
 
     pub(super) fn back_up(&self, node: Node) {
         self.command(&node.machine(), &["backup", "copy", "--pg-dump"]);
-        self.command(&node.machine(), &["backup", "verify", "copy"]);
+        assert!(self.command(&node.machine(), &["backup", "verify", "copy"]).contains("is whole"));
     }
 
     /// Returns once the node runs again and has redone what it can.

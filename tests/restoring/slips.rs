@@ -219,3 +219,30 @@ fn the_page_makes_and_rotates_backups_and_a_failure_raises_an_alarm() {
         company.close().await;
     });
 }
+
+#[test]
+fn a_store_that_was_closed_today_is_in_the_figures_and_is_not_missed() {
+    in_system(async {
+        let company = Company::with_stores(Storage::Files, &[Shop]).await;
+        let sold = sell_milk(company.till(Shop)).await.total;
+        company.till(Shop).ask(TillCommand::CloseShift { counted: Some(sold.into()) }).await.unwrap();
+        company
+            .office()
+            .send_json(Method::PUT, "/api/v1/stores/S1", &json!({ "name": "Corner", "is_closed": true }))
+            .await;
+        let overview = shows(company.office(), "/", ">closed<").await;
+        assert!(overview.contains("100.00") && !overview.contains("not included"), "{overview}");
+        company.close().await;
+    });
+}
+
+#[test]
+#[ignore = "needs OPENSTORE_TEST_POSTGRES"]
+fn a_backup_without_its_database_is_not_called_whole() {
+    in_system(async {
+        let company = Company::with_stores(Storage::Postgres, &[]).await;
+        company.command("hq", &["backup", "keys"]);
+        assert!(company.command("hq", &["backup", "verify", "keys"]).contains("NO DATABASE"));
+        company.close().await;
+    });
+}

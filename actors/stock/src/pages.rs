@@ -230,7 +230,7 @@ async fn reply(mut visit: Visit) -> (relay::Head, Vec<u8>) {
     }
     if let (Err(Error::Invalid(mistake)), Some(page)) = (&answer, find(&visit, false).filter(|_| is_post)) {
         let refusal = Refusal::against_rules(said(&visit.words, mistake));
-        visit.told = Told::refused(refusal, std::mem::take(&mut visit.asked.form));
+        visit.told = Told::refused(refusal, std::mem::take(&mut visit.asked.form)).into();
         answer = page.3(&visit).await;
     }
     let refused = |why, text| (Head::Refused(why, text), Vec::new());

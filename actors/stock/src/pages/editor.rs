@@ -83,7 +83,7 @@ pub(super) async fn sections(visit: &Visit, draft: &Document, from: usize) -> Re
     fields[0] = fields[0].clone().heading(visit.say("about"));
     let columns =
         COLUMNS.into_iter().filter(|column| has_column(kind, column)).map(|it| choice(it, label(&visit.words, it)));
-    let typed_at = visit.moment(&draft.store, "at", web::forms::text(&visit.told.filled, "at")).ok().flatten();
+    let typed_at = visit.moment(&draft.store, "at", &visit.refused_text("at")).ok().flatten();
     if is_long_ago(visit, typed_at.or(draft.at)) {
         fields.push(visit.field("is_date_right", Kind::Flag));
     }
@@ -103,7 +103,8 @@ pub(super) async fn sections(visit: &Visit, draft: &Document, from: usize) -> Re
         button("delete", visit.say("delete")).asks(visit.say("sure")),
     ];
     // A refused form keeps the version that was typed over, so that it cannot overwrite what came in between.
-    let typed_over = Some(web::forms::text(&visit.told.filled, "version")).filter(|it| !it.is_empty());
+    let typed_version = visit.refused_text("version");
+    let typed_over = Some(typed_version.as_str()).filter(|it| !it.is_empty());
     let version = typed_over.map_or_else(|| draft.version.to_string(), str::to_owned);
     let form = Form::post("", visit.here(), buttons).fields(fields).editing(&values).hidden("version", version);
     let form = form.hidden("asks_date", "true");

@@ -48,7 +48,8 @@ pub(super) struct Visit {
     pub(super) words: Words,
     /// Of a request that is not a form.
     body: Mutex<Vec<u8>>,
-    pub(super) told: Told,
+    /// The page takes it, with the whole of a refused form.
+    pub(super) told: Mutex<Told>,
 }
 
 pub(super) enum Reply {
@@ -86,7 +87,12 @@ impl Visit {
         let words = Words::new(&crate::TEXTS, asked.language);
         let visitor = Visitor { language: asked.language, ..Visitor::new(asked.who.clone(), asked.role, stores) };
         let told = Told::done(words.find(&format!("done-{}", text(&asked.query, "done"))));
-        Visit { office, asked, visitor, words, body: Mutex::new(body), told }
+        Visit { office, asked, visitor, words, body: Mutex::new(body), told: Mutex::new(told) }
+    }
+
+    /// What a refused form had in this field.
+    pub(super) fn refused_text(&self, name: &str) -> String {
+        text(&self.told.lock().unwrap_or_else(PoisonError::into_inner).filled, name).to_owned()
     }
 
     /// A large body must not stay in memory beside all that is made of it.
@@ -310,9 +316,10 @@ impl Visit {
         let tabs = tabs.map(|(path, key)| (path, self.say(key))).collect();
         let figures =
             figures.into_iter().map(|(name, value)| (label(&self.words, name), value, String::new())).collect();
-        let sheet = Sheet { told: self.told.clone(), tabs, tab, figures, sections };
+        let told = std::mem::take(&mut *self.told.lock().unwrap_or_else(PoisonError::into_inner));
+        let sheet = Sheet { told, tabs, tab, figures, sections };
         let html = sheet.html(self.asked.language, &self.say("menu-stock")).map_err(rows::unreadable)?.0;
-        Ok(Reply::Page { title, status: self.told.refusal.as_ref().map_or(200, |it| it.status().as_u16()), html })
+        Ok(Reply::Page { title, status: sheet.told.refusal.as_ref().map_or(200, |it| it.status().as_u16()), html })
     }
 }
 
