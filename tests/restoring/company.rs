@@ -272,10 +272,7 @@ impl Company {
         self.restore_files(Node::Server(server), mishap);
         if let Some(address) = self.postgres.get(&server) {
             self.empty_postgres(server);
-            let dump = match server {
-                Server::HeadOffice => self.path("copy/hq.pg_dump"),
-                store => self.path(&format!("copy/{}/store.pg_dump", store.code())),
-            };
+            let dump = self.path(if server == Server::HeadOffice { "copy/hq.pg_dump" } else { "copy/store.pg_dump" });
             output_of(Command::new("pg_restore").args(["--single-transaction", "--dbname", address]).arg(dump))
                 .expect("the dump goes in");
             if server == Server::HeadOffice {

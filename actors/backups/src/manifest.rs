@@ -55,12 +55,18 @@ pub(crate) struct Verified {
 impl Verified {
     /// The servers whose database is on PostgreSQL and was not dumped.
     pub(crate) fn nodes_without_database(&self, backup: &Path) -> Vec<&str> {
-        let names = ["hq.sqlite", "hq.pg_dump", "store.sqlite", "store.pg_dump"];
-        let has_database = |folder: &Path| names.iter().any(|name| backup.join(folder).join(name).is_file());
+        let has_database = |node: &str, folder: &Path| {
+            let name = Path::new(if node == HEAD_OFFICE { "hq" } else { "store" });
+            self.files.contains(&folder.join(name.with_extension("sqlite")))
+                || backup.join(name.with_extension("pg_dump")).is_file()
+        };
         // Only a server has an authority.
         let is_server = |folder: &Path| self.files.contains(&folder.join(link::trust::FOLDER).join("authority.pem"));
         let nodes = self.label.iter().flat_map(|label| &label.nodes);
-        nodes.filter(|(_, folder)| is_server(folder) && !has_database(folder)).map(|(name, _)| name.as_str()).collect()
+        nodes
+            .filter(|(node, folder)| is_server(folder) && !has_database(node, folder))
+            .map(|(name, _)| name.as_str())
+            .collect()
     }
 
     /// The folder of this node within the backup, if it has the node.
