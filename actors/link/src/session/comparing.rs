@@ -3,7 +3,7 @@
 //! A dataset is compared only once both nodes have committed the same version. If the digests differ, the peer sends
 //! its per-bucket sums, receives the rows of the first mismatched buckets, and answers again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use chrono::{NaiveTime, Timelike};
@@ -29,6 +29,8 @@ pub struct Comparing {
     of: BTreeMap<&'static str, State>,
     /// Repair rounds per dataset since it became due. Each repairs at least one bucket.
     rounds: BTreeMap<&'static str, usize>,
+    /// News came while these were being read. It will not come twice, so they must not be postponed until it does.
+    outrun: BTreeSet<&'static str>,
     /// The number of the last comparison request.
     round: u32,
 }
@@ -81,6 +83,9 @@ impl Comparing {
         for (dataset, state) in &mut self.of {
             match state {
                 State::Later => *state = State::Due,
+                State::Reading { .. } => {
+                    self.outrun.insert(*dataset);
+                }
                 State::Asked { version, .. } if level(dataset).is_some_and(|level| level != *version) => {
                     *state = State::Due;
                 }
@@ -99,10 +104,12 @@ impl Comparing {
 
     /// Postpone the comparison: the data that was read is not at the peer's version.
     pub fn moved(&mut self, dataset: &'static str) {
-        self.after_reading(dataset, State::Later);
+        let next = if self.outrun.contains(dataset) { State::Due } else { State::Later };
+        self.after_reading(dataset, next);
     }
 
     fn after_reading(&mut self, dataset: &'static str, next: State) -> bool {
+        self.outrun.remove(dataset);
         let again = self.of.get(dataset) == Some(&State::Reading { again: true });
         self.of.insert(dataset, if again { State::Due } else { next });
         !again
@@ -159,6 +166,18 @@ mod tests {
             let at = (u64::from(now.num_seconds_from_midnight()) + until_night(now, &mut random).as_secs()) % 86_400;
             assert!((3_600..18_000).contains(&at), "{hour}:30 and then at second {at}");
         }
+    }
+
+    #[test]
+    fn a_version_that_arrives_during_the_reading_does_not_end_the_comparison() {
+        let mut comparing = Comparing::default();
+        comparing.due("promotions");
+        assert_eq!(comparing.next(|_| Some(7)), Some("promotions"));
+        comparing.again(|_| Some(8));
+        comparing.moved("promotions");
+        assert_eq!(comparing.next(|_| Some(8)), Some("promotions"));
+        comparing.moved("promotions");
+        assert_eq!(comparing.next(|_| Some(8)), None, "without news it waits");
     }
 
     #[test]

@@ -333,6 +333,8 @@ impl Session<'_> {
     }
 
     fn found(&mut self, dataset: &'static str, version: u64, round: u32, found: Option<Found>) {
+        // A peer that has a later version by now would drop these rows without an answer.
+        let found = found.filter(|_| self.given.giving.level(dataset) == Some(version));
         let Some(Found { sums, buckets, rows }) = found else { return self.given.comparing.moved(dataset) };
         if rows.len() > COLLECTED_ROWS_MAX {
             tracing::error!(dataset, rows = rows.len(), "a bucket has too many rows to repair");
