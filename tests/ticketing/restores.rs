@@ -8,6 +8,7 @@ use sea_orm::ConnectionTrait;
 use store_node::nodes;
 use tickets::reports::Report;
 use tickets::seats::SeatState::Allotted;
+use tickets::wire::Request;
 
 use super::house::*;
 use crate::catering::cafe::until;
@@ -75,6 +76,30 @@ fn a_restored_server_learns_the_later_sales_again_and_a_restored_till_gives_its_
             assert_eq!(house.add(2, seats(session, [seat])).await, Err("tickets_seat_taken".into()));
         }
         let code = house.sell(2, seats(session, [20])).await.1.remove(0);
+        house.agree().await;
+        assert_eq!(house.venue(move |venue, now| venue.find(&code, now)).await.expect("sold").sold.issue.number, 2);
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_restored_till_sells_nothing_before_the_server_has_told_it_what_it_sold() {
+    in_system(async {
+        let mut house = House::open(1, 0).await;
+        let session = house.session(RED).await;
+        house.allot(1, session, 10..13).await;
+        let database = house.chain.till(&house.store, TillId(1)).expect("it runs").tickets.clone().expect("it has one");
+        let restore = back_up(database, nodes::till_folder(house.folder.path(), &house.store, TillId(1))).await;
+        house.sell(1, seats(session, [10])).await;
+        house.agree().await;
+
+        house.chain.till(&house.store, TillId(1)).expect("it runs").node.shutdown().await;
+        restore().await;
+        // Its first report finds no line, so the cashier is quicker than its next.
+        house.crash_alone(1).await;
+        until("the link", async || house.office(1).ask::<Vec<u32>>(&Request::Quote(Vec::new())).await.ok()).await;
+        assert_eq!(house.add(1, seats(session, [10])).await, Err("tickets_seat_taken".into()));
+        let code = house.sell(1, seats(session, [20])).await.1.remove(0);
         house.agree().await;
         assert_eq!(house.venue(move |venue, now| venue.find(&code, now)).await.expect("sold").sold.issue.number, 2);
         house.close().await;

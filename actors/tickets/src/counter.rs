@@ -74,6 +74,7 @@ pub struct Counter {
     usages: Table<TicketId, Usage>,
     // The rest is not stored.
     is_online: bool,
+    has_heard: bool,
     watching: Option<SessionId>,
     map: Option<(SessionId, SeatMap)>,
     taken: BTreeMap<SessionId, u32>,
@@ -85,6 +86,8 @@ pub struct View {
     pub programme: Arc<Programme>,
     pub plans: BTreeMap<HallId, Arc<Plan>>,
     pub is_online: bool,
+    /// The server has answered a report since the start.
+    pub(crate) has_heard: bool,
     /// This till's seats that are in no receipt.
     pub allotted: Allotment,
     /// Of the session that a screen has asked for.
@@ -170,6 +173,7 @@ impl Counter {
             programme: self.programme.clone(),
             plans: self.plans.iter().map(|(id, (_, plan))| (*id, plan.clone())).collect(),
             is_online: self.is_online,
+            has_heard: self.has_heard,
             allotted,
             map: self.map.clone(),
             taken: self.taken.clone(),

@@ -81,6 +81,7 @@ impl Office {
 
     /// Claims the seats of an order for a receipt. Returns their tickets, which have no numbers yet.
     pub async fn add(&self, receipt: ReceiptId, mut wanted: Wanted, order: Order) -> Result<Vec<Ticket>, Refusal> {
+        self.await_first_report().await?;
         if let Order::Booking(number) = order {
             let found: Vec<Booking> = self.ask(&Request::Bookings(number.to_string())).await?;
             let booking = found.into_iter().find(|booking| booking.number == number).ok_or(Refusal::NoBooking)?;
@@ -95,6 +96,22 @@ impl Office {
         }
         let tickets = wanted.added.clone();
         self.want(receipt, wanted).await.map(|()| tickets)
+    }
+
+    /// A till learns from its first report that it was restored, and so which numbers and allotted seats it has used
+    /// since the backup. It waits for that only if the server answers.
+    async fn await_first_report(&self) -> Result<(), Refusal> {
+        if self.views.borrow().has_heard {
+            return Ok(());
+        }
+        let probe = to_body(&Request::Quote(Vec::new()));
+        if requests::put(&self.server, TICKETS, probe, TRY_WITHIN).await.is_err() {
+            return Ok(());
+        }
+        self.bell.ring();
+        let mut views = self.views.clone();
+        let heard = timeout(ANSWER_WITHIN, views.wait_for(|view| view.has_heard)).await;
+        heard.map(drop).map_err(|_| Refusal::NoAnswer)
     }
 
     /// Brings the receipt's claim in line with its lines. Once that succeeds with `is_paying`, money may move.

@@ -83,6 +83,7 @@ impl Counter {
             *self.own = own;
         }
         (self.is_online, self.map, self.taken) = (true, news.map, news.taken);
+        self.has_heard = true;
         is_urgent
     }
 
