@@ -15,5 +15,6 @@ mod orders;
 mod pages;
 mod paper;
 mod printers;
+mod restores;
 mod screens;
 pub(crate) mod visitor;

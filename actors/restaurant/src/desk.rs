@@ -4,6 +4,7 @@
 //! events as facts, and prints by its own queue, until the server has taken all of that. A restart loses nothing.
 
 mod claims;
+mod payments;
 mod sync;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,6 +34,7 @@ use crate::store::{Batch, Kind, Store};
 use crate::view::View;
 use crate::wire::version;
 pub use claims::{ClaimCheck, CurrentMenu, EndClaim, Holds, PinClaim};
+use payments::RecentPayment;
 
 /// Months of a busy till's commands.
 const FACTS_MAX: u64 = 500_000;
@@ -63,6 +65,8 @@ pub struct Desk {
     /// The last command that each till has stored, this one included.
     seen: BTreeMap<TillId, u64>,
     holds: BTreeMap<ReceiptId, Hold>,
+    /// The oldest is first.
+    payments: Vec<RecentPayment>,
     /// How many facts wait.
     unsent: u64,
     /// What only the server knows; `None` while the desk decides alone.
@@ -87,6 +91,7 @@ impl Desk {
             menu: (Arc::new(menu.clone()), version(&menu)),
             seen: store.only(Kind::Seen).await?,
             holds: holds.into_iter().map(|hold| (hold.receipt, hold)).collect(),
+            payments: store.records(Kind::Payment, None).await?.into_iter().map(RecentPayment::new).collect(),
             unsent: store.count(Kind::Fact).await?,
             online: None,
             private: BTreeSet::new(),

@@ -34,6 +34,7 @@ pub(crate) enum Kind {
     Seen,
     Fact,
     Hold,
+    Payment,
 }
 
 impl From<Kind> for Value {

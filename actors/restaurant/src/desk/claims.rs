@@ -10,7 +10,7 @@ use runtime::actor::{Handle, Scope};
 use super::Desk;
 use crate::command::{Command, Hold, Payment, Request, Sold};
 use crate::menu::Menu;
-use crate::order::{Check, CheckId, derived, portions};
+use crate::order::{Check, CheckId, portions};
 use crate::refusal::Refusal;
 use crate::store::{Batch, Kind};
 
@@ -138,10 +138,7 @@ impl Handle<EndClaim> for Desk {
                 let sold = lines
                     .map(|it| Sold { code: it.code, name: it.name, quantity: it.quantity, amount: it.amount })
                     .collect();
-                let waiter = hold.head.waiter.clone();
-                let command = Command::Settle(Box::new(Payment { hold, business_day: receipt.business_day, sold }));
-                self.run(Request { id: derived(uid.0, "settle"), waiter, command }).await?;
-                self.hold(uid, None).await
+                self.settle(Payment { hold, business_day: receipt.business_day, sold }).await
             }
             // It may have been paid before the till lost its database: the claim stays for a supervisor.
             EndClaim::Unknown(_) if hold.is_pinned => self.hold(uid, None).await,

@@ -193,6 +193,7 @@ impl Handle<Tick> for Desk {
         if is_reachable {
             self.sync().await;
         }
+        self.report_lost_payments().await;
         self.release_orphans().await;
         self.publish();
         self.online.is_some()
