@@ -1,13 +1,16 @@
 //! The traits of a supervised actor: starting, handling one message at a time, and reporting its state.
 
+use std::marker::PhantomData;
 use std::sync::Arc;
 use std::time::Duration;
 
 use actix::Message;
 use futures_util::future::LocalBoxFuture;
 use serde::Serialize;
+use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 
+use crate::erased::Envelope;
 use crate::host::Control;
 use crate::panics;
 use crate::reference::ActorRef;
@@ -40,33 +43,47 @@ pub trait Handle<M: Message>: Actor {
 
 /// The context of one generation of an actor: its own address, its timers and its tasks, which end with it.
 pub struct Scope<A: Actor> {
-    pub(crate) slot: Arc<Slot<A>>,
-    pub(crate) generation: u64,
-    pub(crate) ended: CancellationToken,
+    generation: Generation,
+    actor: PhantomData<fn(A)>,
 }
 
 impl<A: Actor> Clone for Scope<A> {
     fn clone(&self) -> Scope<A> {
-        Scope { slot: self.slot.clone(), generation: self.generation, ended: self.ended.clone() }
+        Scope::new(self.generation.clone())
     }
 }
 
-/// One type of task for all actors: tokio's machinery for a task is large, and compiled for each type.
-fn beside(task: LocalBoxFuture<'static, ()>, ended: CancellationToken, panicked: Box<dyn FnOnce(String)>) {
-    tokio::task::spawn_local(async move {
-        tokio::select! {
-            biased;
-            () = ended.cancelled() => {}
-            done = panics::caught(task) => {
-                if let Err(text) = done {
-                    panicked(text);
+/// One life of an actor, from a start to its end.
+#[derive(Clone)]
+pub(crate) struct Generation {
+    pub(crate) slot: Arc<Slot>,
+    pub(crate) number: u64,
+    pub(crate) ended: CancellationToken,
+}
+
+impl Generation {
+    /// The task is boxed because tokio's machinery for a task is large, and is compiled for each type.
+    pub(crate) fn spawn(&self, task: LocalBoxFuture<'static, ()>) {
+        let Generation { slot, number, ended } = self.clone();
+        tokio::task::spawn_local(async move {
+            tokio::select! {
+                biased;
+                () = ended.cancelled() => {}
+                done = panics::caught(task) => {
+                    if let Err(text) = done {
+                        slot.control(Control::TaskPanicked { generation: number, text });
+                    }
                 }
             }
-        }
-    });
+        });
+    }
 }
 
 impl<A: Actor> Scope<A> {
+    pub(crate) fn new(generation: Generation) -> Scope<A> {
+        Scope { generation, actor: PhantomData }
+    }
+
     /// A reference to this actor, to give to others or to its own tasks.
     pub fn me<M>(&self) -> ActorRef<M>
     where
@@ -74,17 +91,16 @@ impl<A: Actor> Scope<A> {
         M: Message + Send + 'static,
         M::Result: Send,
     {
-        ActorRef::to(self.slot.clone())
+        ActorRef::to::<A>(self.generation.slot.clone())
     }
 
     pub fn path(&self) -> &str {
-        &self.slot.path
+        &self.generation.slot.path
     }
 
     /// Run `task` beside the actor until it ends or this generation does. If it panics the actor is restarted.
     pub fn spawn(&self, task: impl Future<Output = ()> + 'static) {
-        let (slot, generation, ended) = (self.slot.clone(), self.generation, self.ended.clone());
-        beside(Box::pin(task), ended, Box::new(move |text| slot.control(Control::TaskPanicked { generation, text })));
+        self.generation.spawn(Box::pin(task));
     }
 
     /// Send `message()` to this actor every `period`. A tick waits until the previous one is handled, so a slow actor
@@ -95,14 +111,15 @@ impl<A: Actor> Scope<A> {
         M: Message + Send + 'static,
         M::Result: Send,
     {
-        let slot = self.slot.clone();
+        let slot = self.generation.slot.clone();
         self.spawn(async move {
             let mut ticks = tokio::time::interval(period);
             ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
             ticks.tick().await;
             loop {
                 ticks.tick().await;
-                if let Ok(handled) = slot.put(message()) {
+                let (reply_to, handled) = oneshot::channel();
+                if slot.put(Envelope::new::<A, M>(message(), Some(reply_to))).is_ok() {
                     handled.await.ok();
                 }
             }

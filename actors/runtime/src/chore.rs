@@ -33,7 +33,11 @@ impl Chore {
             let work = work.clone();
             async move { work().await.err().map(|error| error.to_string()) }.boxed_local()
         });
-        ChildSpec::of(path, "chore", move || Chore { delay, pause, run: run.clone(), last_error: Rc::default() })
+        Chore { delay, pause, run, last_error: Rc::default() }.at(path)
+    }
+
+    fn at(self, path: &str) -> ChildSpec<Chore> {
+        ChildSpec::of(path, "chore", move || Chore { last_error: Rc::default(), ..self.clone() })
     }
 }
 

@@ -15,16 +15,15 @@ use std::time::Duration;
 use actix::fut::ActorFutureExt;
 use actix::prelude::{Addr, AsyncContext, Context, Handler, WrapFuture};
 use actix::{ActorContext, Message};
-use futures_util::future::LocalBoxFuture;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-use crate::actor::{Actor, Handle, Scope};
+use crate::actor::Generation;
+use crate::erased::{Envelope, Instance, InstanceFactory};
 use crate::panics;
-use crate::reference::SendError;
 use crate::slot::{Life, Slot};
-use crate::spec::{Factory, StartError};
+use crate::spec::StartError;
 use crate::stats::Status;
 use crate::supervisor::{Cause, Down, Supervisor, Up};
 use crate::tap::Outcome;
@@ -52,16 +51,6 @@ pub(crate) struct Wanted {
     pub(crate) drain: bool,
 }
 
-/// A message, and where its answer goes if somebody waits for it.
-pub(crate) struct Envelope<M: Message> {
-    pub(crate) message: M,
-    pub(crate) answer: Option<oneshot::Sender<Result<M::Result, SendError>>>,
-}
-
-impl<M: Message> Message for Envelope<M> {
-    type Result = ();
-}
-
 /// Show the state. `None` while the child is down. It carries its own channel because actix skips a message whose
 /// sender has stopped waiting, and no other is sent until this one was handled.
 #[derive(Debug, Message)]
@@ -83,29 +72,22 @@ pub(crate) enum Control {
     PanicInTask,
 }
 
-type Living<A> = (A, Scope<A>);
+struct Living {
+    instance: Box<dyn Instance>,
+    generation: Generation,
+}
 
 /// What a host needs to build its object, again and again.
-struct Room<A: Actor> {
-    slot: Arc<Slot<A>>,
-    factory: Rc<Factory<A>>,
+#[derive(Clone)]
+struct Room {
+    slot: Arc<Slot>,
+    factory: Rc<InstanceFactory>,
     supervisor: Addr<Supervisor>,
     /// The permission by which the last object was started.
     begun: Rc<Cell<u64>>,
 }
 
-impl<A: Actor> Clone for Room<A> {
-    fn clone(&self) -> Room<A> {
-        Room {
-            slot: self.slot.clone(),
-            factory: self.factory.clone(),
-            supervisor: self.supervisor.clone(),
-            begun: self.begun.clone(),
-        }
-    }
-}
-
-impl<A: Actor> Room<A> {
+impl Room {
     fn down(&self, cause: Cause) {
         self.slot.stats.set_status(Status::Restarting);
         self.slot.stats.counts().last_state = None;
@@ -113,15 +95,15 @@ impl<A: Actor> Room<A> {
     }
 
     /// Show the current message to the tap, if there is one.
-    fn tapped<M: Message>(&self, begun: Option<Instant>, done: &Option<Result<M::Result, String>>) {
+    fn tapped(&self, message: &'static str, begun: Option<Instant>, done: &Option<Result<(), String>>) {
         let stats = &self.slot.stats;
         let Some(tap) = &*stats.tap.load() else { return };
         let outcome = match done {
-            Some(Ok(_)) => Outcome::Done,
+            Some(Ok(())) => Outcome::Done,
             Some(Err(_)) => Outcome::Panicked,
             None => Outcome::CutOff,
         };
-        if !tap.see(std::any::type_name::<M>(), begun, || stats.counts().depth(), outcome) {
+        if !tap.see(message, begun, || stats.counts().depth(), outcome) {
             stats.tap.store(None);
         }
     }
@@ -132,14 +114,14 @@ impl<A: Actor> Room<A> {
     }
 
     /// A destructor that unwinds must not take the host with it.
-    fn discard(&self, (actor, scope): Living<A>) {
-        scope.ended.cancel();
-        if let Err(text) = panics::caught_now(|| drop(actor)) {
+    fn discard(&self, living: Living) {
+        living.generation.ended.cancel();
+        if let Err(text) = panics::caught_now(|| drop(living)) {
             self.slot.stats.panicked(text);
         }
     }
 
-    async fn boot(&self) -> Option<Living<A>> {
+    async fn boot(&self) -> Option<Living> {
         let stats = &self.slot.stats;
         stats.counts().generation += 1;
         let generation = stats.generation();
@@ -147,21 +129,17 @@ impl<A: Actor> Room<A> {
         self.slot.life.store(Some(Arc::new(Life { generation, ended: ended.clone() })));
         self.slot.at_rest.send_replace(false);
         stats.set_status(Status::Starting);
-        let scope = Scope { slot: self.slot.clone(), generation, ended: ended.clone() };
-        let build = async {
-            let mut actor = (self.factory)().await?;
-            actor.started(&scope).await?;
-            Ok::<A, StartError>(actor)
-        };
+        let generation = Generation { slot: self.slot.clone(), number: generation, ended: ended.clone() };
+        let build = async { (self.factory)(generation.clone()).await };
         let built = tokio::select! {
             biased;
             () = ended.cancelled() => Ok(Ok(Err(StartError::new("it was stopped while it started")))),
             built = tokio::time::timeout(START_DEADLINE, panics::caught(build)) => built,
         };
         let failure = match built {
-            Ok(Ok(Ok(actor))) => {
+            Ok(Ok(Ok(instance))) => {
                 self.supervisor.do_send(Up { path: self.slot.path.clone(), start: self.begun.get() });
-                return Some((actor, scope));
+                return Some(Living { instance, generation });
             }
             Ok(Ok(Err(error))) => self.not_started(error.to_string()),
             Ok(Err(text)) => {
@@ -181,20 +159,21 @@ impl<A: Actor> Room<A> {
     }
 
     /// Stop the object gracefully, within its shutdown timeout.
-    async fn end(&self, (mut actor, scope): Living<A>) {
-        scope.ended.cancel();
-        let stopping = tokio::time::timeout(self.slot.policy.shutdown_timeout, panics::caught(actor.stopping()));
+    async fn end(&self, mut living: Living) {
+        living.generation.ended.cancel();
+        let stopping =
+            tokio::time::timeout(self.slot.policy.shutdown_timeout, panics::caught(living.instance.stopping()));
         match stopping.await {
             Ok(Ok(())) => {}
             Ok(Err(text)) => self.slot.stats.panicked(text),
             Err(_) => tracing::warn!(actor = %self.slot.path, "actor did not finish stopping in time"),
         }
-        self.discard((actor, scope));
+        self.discard(living);
     }
 }
 
 /// Bring the object to the wanted state. Returns when it can take messages, or `None` if the host must end.
-async fn settle<A: Actor>(room: Room<A>, mut living: Option<Living<A>>) -> Option<Living<A>> {
+async fn settle(room: Room, mut living: Option<Living>) -> Option<Living> {
     let slot = &room.slot;
     let mut wanted = slot.wanted.subscribe();
     loop {
@@ -207,7 +186,7 @@ async fn settle<A: Actor>(room: Room<A>, mut living: Option<Living<A>>) -> Optio
             }
             (Some(object), Mode::Pause) if !renew => {
                 slot.stats.set_status(Status::Paused);
-                slot.stats.counts().last_state = state_of(&object.0);
+                slot.stats.counts().last_state = state_of(&object);
                 living = Some(object);
                 wanted.changed().await.ok();
             }
@@ -234,23 +213,23 @@ async fn settle<A: Actor>(room: Room<A>, mut living: Option<Living<A>>) -> Optio
     }
 }
 
-fn state_of<A: Actor>(actor: &A) -> Option<serde_json::Value> {
-    panics::caught_now(|| serde_json::to_value(actor.observe())).ok()?.ok()
+fn state_of(living: &Living) -> Option<serde_json::Value> {
+    panics::caught_now(|| living.instance.state()).ok()?.ok()
 }
 
-pub(crate) struct Host<A: Actor> {
-    room: Room<A>,
-    living: Option<Living<A>>,
-    guard: HostGuard<A>,
+pub(crate) struct Host {
+    room: Room,
+    living: Option<Living>,
+    guard: HostGuard,
 }
 
 /// Reports that the host itself is gone, however it ended.
-struct HostGuard<A: Actor> {
-    room: Room<A>,
+struct HostGuard {
+    room: Room,
     armed: bool,
 }
 
-impl<A: Actor> Drop for HostGuard<A> {
+impl Drop for HostGuard {
     fn drop(&mut self) {
         let slot = &self.room.slot;
         slot.address.store(None);
@@ -265,19 +244,18 @@ impl<A: Actor> Drop for HostGuard<A> {
     }
 }
 
-impl<A: Actor> Host<A> {
-    pub(crate) fn launch(slot: Arc<Slot<A>>, factory: Rc<Factory<A>>, supervisor: Addr<Supervisor>) {
+impl Host {
+    pub(crate) fn launch(slot: Arc<Slot>, factory: Rc<InstanceFactory>, supervisor: Addr<Supervisor>) {
         let begun = Rc::new(Cell::new(slot.wanted.borrow().start));
         let room = Room { slot: slot.clone(), factory, supervisor, begun };
         let guard = HostGuard { room: room.clone(), armed: true };
         let context = Context::new();
         slot.address.store(Some(Arc::new(context.address())));
         let life = context.into_future(Host { room, living: None, guard });
-        // One kind of task for all hosts, see `beside`.
-        tokio::task::spawn_local(Box::pin(life) as LocalBoxFuture<'static, ()>);
+        tokio::task::spawn_local(life);
     }
 
-    fn settle(&mut self, context: &mut Context<Host<A>>) {
+    fn settle(&mut self, context: &mut Context<Host>) {
         let settled = settle(self.room.clone(), self.living.take());
         context.wait(settled.into_actor(self).map(|living, host, context| match living {
             Some(_) => host.living = living,
@@ -294,7 +272,7 @@ impl<A: Actor> Host<A> {
         self.living.is_some() && stays && wanted.start == self.room.begun.get()
     }
 
-    fn panicked(&mut self, text: String, context: &mut Context<Host<A>>) {
+    fn panicked(&mut self, text: String, context: &mut Context<Host>) {
         self.drop_living();
         self.room.failed(text);
         self.settle(context);
@@ -307,86 +285,73 @@ impl<A: Actor> Host<A> {
     }
 }
 
-impl<A: Actor> actix::Actor for Host<A> {
-    type Context = Context<Host<A>>;
+impl actix::Actor for Host {
+    type Context = Context<Host>;
 
-    fn started(&mut self, context: &mut Context<Host<A>>) {
+    fn started(&mut self, context: &mut Context<Host>) {
         self.settle(context);
     }
 
-    fn stopped(&mut self, _: &mut Context<Host<A>>) {
+    fn stopped(&mut self, _: &mut Context<Host>) {
         self.drop_living();
     }
 }
 
-impl<A, M> Handler<Envelope<M>> for Host<A>
-where
-    A: Handle<M>,
-    M: Message + Send + 'static,
-    M::Result: Send,
-{
+impl Handler<Envelope> for Host {
     type Result = ();
 
-    fn handle(&mut self, Envelope { message, answer }: Envelope<M>, context: &mut Context<Host<A>>) {
+    fn handle(&mut self, Envelope(mut delivery): Envelope, context: &mut Context<Host>) {
         self.room.slot.stats.message_taken();
-        let living = self.living.take();
+        let mut living = self.living.take();
         let work = async move {
-            let (mut actor, scope) = living?;
-            let cut = scope.ended.clone();
-            let done = tokio::select! {
-                biased;
-                done = panics::caught(actor.handle(message, &scope)) => Some(done),
-                () = cut.cancelled() => None,
+            let done = match &mut living {
+                Some(Living { instance, generation }) => tokio::select! {
+                    biased;
+                    done = panics::caught(delivery.handle(instance.as_mut())) => Some(done),
+                    () = generation.ended.cancelled() => None,
+                },
+                None => None,
             };
-            Some(((actor, scope), done))
+            (living, delivery, done)
         };
-        context.wait(work.into_actor(self).map(|worked, host, context| {
+        context.wait(work.into_actor(self).map(|(living, delivery, done), host, context| {
             let begun = host.room.slot.stats.message_done();
-            let (object, done) = worked.unzip();
-            host.living = object;
-            let done = done.flatten();
-            host.room.tapped::<M>(begun, &done);
-            let (said, failure) = match done {
-                Some(Ok(said)) => (Ok(said), None),
-                Some(Err(text)) => (Err(SendError::Interrupted), Some(text)),
-                None => {
-                    tracing::warn!(actor = %host.room.slot.path, "handler cut off");
-                    host.drop_living();
-                    (Err(SendError::Interrupted), None)
-                }
-            };
-            match failure {
-                Some(text) => host.panicked(text, context),
-                None if !host.is_settled(false) => host.settle(context),
-                None => {}
+            host.living = living;
+            host.room.tapped(delivery.message_name(), begun, &done);
+            if done.is_none() {
+                tracing::warn!(actor = %host.room.slot.path, "handler cut off");
+                host.drop_living();
+            }
+            match done {
+                Some(Err(text)) => host.panicked(text, context),
+                _ if !host.is_settled(false) => host.settle(context),
+                _ => {}
             }
             // A caller that hears of a failure finds the child already down.
-            if let Some(answer) = answer {
-                answer.send(said).ok();
-            }
+            delivery.answer();
         }));
     }
 }
 
-impl<A: Actor> Handler<Observe> for Host<A> {
+impl Handler<Observe> for Host {
     type Result = ();
 
-    fn handle(&mut self, Observe(answer): Observe, _: &mut Context<Host<A>>) {
+    fn handle(&mut self, Observe(answer): Observe, _: &mut Context<Host>) {
         self.room.slot.stats.being_observed.store(false, Ordering::Release);
-        let state = self.living.as_ref().and_then(|(actor, _)| state_of(actor));
+        let state = self.living.as_ref().and_then(state_of);
         self.room.slot.stats.counts().last_state = state.clone();
         answer.send(state).ok();
     }
 }
 
-impl<A: Actor> Handler<Control> for Host<A> {
+impl Handler<Control> for Host {
     type Result = ();
 
-    fn handle(&mut self, message: Control, context: &mut Context<Host<A>>) {
+    fn handle(&mut self, message: Control, context: &mut Context<Host>) {
         match message {
             Control::Attend if !self.is_settled(true) => self.settle(context),
             Control::TaskPanicked { generation, text }
-                if self.living.as_ref().is_some_and(|(_, scope)| scope.generation == generation) =>
+                if self.living.as_ref().is_some_and(|living| living.generation.number == generation) =>
             {
                 self.panicked(text, context);
             }
@@ -397,8 +362,8 @@ impl<A: Actor> Handler<Control> for Host<A> {
                 }
             }
             Control::PanicInTask => {
-                if let Some((_, scope)) = &self.living {
-                    scope.spawn(async { panic!("a panic ordered in a task") });
+                if let Some(living) = &self.living {
+                    living.generation.spawn(Box::pin(async { panic!("a panic ordered in a task") }));
                 }
             }
         }

@@ -23,6 +23,7 @@ pub mod clock;
 pub mod concerns;
 pub mod dead_letters;
 pub mod disk;
+mod erased;
 pub mod events;
 pub mod files;
 pub mod host;

@@ -1,6 +1,7 @@
 //! A node: one process's supervised tree, built once, started in order, looked at and stopped through one handle.
 
 use std::collections::{HashMap, VecDeque};
+use std::marker::PhantomData;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -15,6 +16,7 @@ use tokio::time::Instant;
 use crate::actor::{Actor, Handle};
 use crate::concerns::Concerns;
 use crate::dead_letters::DeadLetters;
+use crate::erased::{InstanceFactory, instance_factory};
 use crate::events::Events;
 use crate::panics;
 use crate::reference::ActorRef;
@@ -44,7 +46,8 @@ pub struct Tree {
 
 /// A child that has its place in the tree, whether it runs yet or not.
 pub struct ChildRef<A: Actor> {
-    slot: Arc<Slot<A>>,
+    slot: Arc<Slot>,
+    actor: PhantomData<fn(A)>,
 }
 
 impl<A: Actor> ChildRef<A> {
@@ -54,13 +57,13 @@ impl<A: Actor> ChildRef<A> {
         M: Message + Send + 'static,
         M::Result: Send,
     {
-        ActorRef::to(self.slot.clone())
+        ActorRef::to::<A>(self.slot.clone())
     }
 }
 
 impl<A: Actor> Clone for ChildRef<A> {
     fn clone(&self) -> ChildRef<A> {
-        ChildRef { slot: self.slot.clone() }
+        ChildRef { slot: self.slot.clone(), actor: PhantomData }
     }
 }
 
@@ -109,14 +112,19 @@ impl Tree {
     /// # Panics
     /// If there is no group yet, or the path is taken.
     pub fn child<A: Actor>(&mut self, spec: ChildSpec<A>) -> ChildRef<A> {
+        let ChildSpec { path, kind, policy, factory } = spec;
+        ChildRef { slot: self.add(path, kind, policy, instance_factory(factory)), actor: PhantomData }
+    }
+
+    fn add(&mut self, path: String, kind: &'static str, policy: Policy, factory: Box<InstanceFactory>) -> Arc<Slot> {
         let group = self.groups.len().checked_sub(1).expect("a child belongs to a group");
-        let slot = Arc::new(Slot::new(spec.path.clone(), spec.policy, self.dead_letters.clone()));
-        let child = Child { slot: slot.clone(), factory: Rc::new(spec.factory) };
-        let taken = self.index.insert(spec.path.clone(), self.entries.len());
+        let slot = Arc::new(Slot::new(path.clone(), policy, self.dead_letters.clone()));
+        let child = Child { slot: slot.clone(), factory: factory.into() };
+        let taken = self.index.insert(path.clone(), self.entries.len());
         assert!(taken.is_none(), "two children at one path");
-        let about = Counted { path: spec.path, kind: spec.kind, policy: spec.policy, stats: slot.stats.clone() };
+        let about = Counted { path, kind, policy, stats: slot.stats.clone() };
         self.entries.push(Entry::new(Rc::new(child), about, group));
-        ChildRef { slot }
+        slot
     }
 
     pub fn concerns(&self) -> Concerns {

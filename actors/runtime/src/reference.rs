@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use actix::Message;
-use futures_util::future::BoxFuture;
+use tokio::sync::oneshot;
 
 use crate::actor::Handle;
+use crate::erased::{Envelope, ReplyTo};
 use crate::slot::Slot;
 
 /// How long an ask waits unless the caller says otherwise.
@@ -32,13 +33,9 @@ pub struct ActorRef<M: Message>
 where
     M::Result: Send,
 {
-    route: Arc<dyn Route<M>>,
-}
-
-pub(crate) trait Route<M: Message>: Send + Sync {
-    fn path(&self) -> &str;
-    fn tell(&self, message: M, quiet: bool) -> Result<(), SendError>;
-    fn ask(&self, message: M) -> BoxFuture<'static, Result<M::Result, SendError>>;
+    slot: Arc<Slot>,
+    /// It knows the type of the actor in the slot.
+    envelope: fn(M, ReplyTo<M>) -> Envelope,
 }
 
 impl<M> ActorRef<M>
@@ -46,22 +43,22 @@ where
     M: Message + Send + 'static,
     M::Result: Send,
 {
-    pub(crate) fn to<A: Handle<M>>(slot: Arc<Slot<A>>) -> ActorRef<M> {
-        ActorRef { route: slot }
+    pub(crate) fn to<A: Handle<M>>(slot: Arc<Slot>) -> ActorRef<M> {
+        ActorRef { slot, envelope: Envelope::new::<A, M> }
     }
 
     pub fn path(&self) -> &str {
-        self.route.path()
+        &self.slot.path
     }
 
     /// Send and do not wait. While the child restarts the message waits in its mailbox; one that cannot is a dead letter.
     pub fn tell(&self, message: M) -> Result<(), SendError> {
-        self.route.tell(message, false)
+        self.slot.tell((self.envelope)(message, None))
     }
 
     /// Send something that the next message of its kind replaces; if there is no room it is dropped.
     pub fn nudge(&self, message: M) {
-        self.route.tell(message, true).ok();
+        self.slot.nudge((self.envelope)(message, None)).ok();
     }
 
     /// Send and wait for the answer, [`ASK_DEADLINE`] at most.
@@ -71,8 +68,11 @@ where
 
     /// Send and wait for the answer. After [`SendError::Deadline`] and [`SendError::Interrupted`] the work may have been done.
     pub async fn ask_within(&self, deadline: Duration, message: M) -> Result<M::Result, SendError> {
-        match tokio::time::timeout(deadline, self.route.ask(message)).await {
-            Ok(answer) => answer,
+        let (reply_to, answer) = oneshot::channel();
+        self.slot.ask((self.envelope)(message, Some(reply_to)))?;
+        match tokio::time::timeout(deadline, answer).await {
+            Ok(Ok(answer)) => Ok(answer),
+            Ok(Err(_)) => Err(SendError::Interrupted),
             Err(_) => Err(SendError::Deadline),
         }
     }
@@ -83,7 +83,7 @@ where
     M::Result: Send,
 {
     fn clone(&self) -> ActorRef<M> {
-        ActorRef { route: self.route.clone() }
+        ActorRef { slot: self.slot.clone(), envelope: self.envelope }
     }
 }
 
@@ -92,6 +92,6 @@ where
     M::Result: Send,
 {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "ActorRef({})", self.route.path())
+        write!(f, "ActorRef({})", self.slot.path)
     }
 }

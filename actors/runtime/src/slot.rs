@@ -1,30 +1,26 @@
 //! A child's slot in its node. References point at it, whether or not the child is running.
 
-use std::any::type_name;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use actix::Message;
 use actix::prelude::Addr;
 use arc_swap::ArcSwapOption;
 use chrono::Utc;
-use futures_util::FutureExt;
-use futures_util::future::BoxFuture;
-use tokio::sync::{oneshot, watch};
+use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
-use crate::actor::{Actor, Handle};
 use crate::dead_letters::{DeadLetter, DeadLetters};
-use crate::host::{Control, Envelope, Host, Mode, Wanted};
-use crate::reference::{Route, SendError};
+use crate::erased::Envelope;
+use crate::host::{Control, Host, Mode, Wanted};
+use crate::reference::SendError;
 use crate::spec::{Overflow, Policy};
 use crate::stats::{Stats, Status};
 
-pub(crate) struct Slot<A: Actor> {
+pub(crate) struct Slot {
     pub(crate) path: String,
     pub(crate) policy: Policy,
     pub(crate) stats: Arc<Stats>,
-    pub(crate) address: ArcSwapOption<Addr<Host<A>>>,
+    pub(crate) address: ArcSwapOption<Addr<Host>>,
     pub(crate) wanted: watch::Sender<Wanted>,
     pub(crate) at_rest: watch::Sender<bool>,
     pub(crate) life: ArcSwapOption<Life>,
@@ -38,8 +34,8 @@ pub(crate) struct Life {
     pub(crate) ended: CancellationToken,
 }
 
-impl<A: Actor> Slot<A> {
-    pub(crate) fn new(path: String, policy: Policy, dead_letters: DeadLetters) -> Slot<A> {
+impl Slot {
+    pub(crate) fn new(path: String, policy: Policy, dead_letters: DeadLetters) -> Slot {
         let idle = Wanted { mode: Mode::Down(Status::Waiting), start: 0, drain: false };
         Slot {
             path,
@@ -80,20 +76,14 @@ impl<A: Actor> Slot<A> {
         if self.stats.status().keeps_messages() { SendError::Restarting } else { SendError::Stopped }
     }
 
-    /// Put a message into the mailbox; the answer comes when it has been handled.
-    pub(crate) fn put<M>(&self, message: M) -> Result<oneshot::Receiver<Result<M::Result, SendError>>, SendError>
-    where
-        A: Handle<M>,
-        M: Message + Send + 'static,
-        M::Result: Send,
-    {
-        let (answer, answered) = oneshot::channel();
-        self.place()?.do_send(Envelope { message, answer: Some(answer) });
-        Ok(answered)
+    /// Puts a message into the mailbox, if there is room.
+    pub(crate) fn put(&self, envelope: Envelope) -> Result<(), SendError> {
+        self.place()?.do_send(envelope);
+        Ok(())
     }
 
     /// Reserves room in the mailbox and returns its address.
-    fn place(&self) -> Result<Arc<Addr<Host<A>>>, SendError> {
+    fn place(&self) -> Result<Arc<Addr<Host>>, SendError> {
         let address = self.address.load_full().filter(|address| address.connected());
         match address {
             Some(address) if self.stats.status().keeps_messages() => {
@@ -102,47 +92,33 @@ impl<A: Actor> Slot<A> {
             _ => Err(self.down_reason()),
         }
     }
-}
 
-impl<A, M> Route<M> for Slot<A>
-where
-    A: Handle<M>,
-    M: Message + Send + 'static,
-    M::Result: Send,
-{
-    fn path(&self) -> &str {
-        &self.path
+    /// A message that finds no room is counted and dropped.
+    pub(crate) fn nudge(&self, envelope: Envelope) -> Result<(), SendError> {
+        self.put(envelope).inspect_err(|_| self.stats.counts().refused += 1)
     }
 
-    fn tell(&self, message: M, quiet: bool) -> Result<(), SendError> {
-        match self.place() {
-            Ok(address) => {
-                address.do_send(Envelope { message, answer: None });
-                Ok(())
-            }
-            Err(error) if quiet || self.policy.mailbox.overflow == Overflow::DropNewest => {
-                self.stats.counts().refused += 1;
-                Err(error)
-            }
-            Err(error) => Err(self.bury(type_name::<M>(), error)),
+    /// A message that finds no room is treated as the mailbox's policy says.
+    pub(crate) fn tell(&self, envelope: Envelope) -> Result<(), SendError> {
+        match self.policy.mailbox.overflow {
+            Overflow::DropNewest => self.nudge(envelope),
+            Overflow::Refuse => self.put_or_bury(envelope),
         }
     }
 
-    fn ask(&self, message: M) -> BoxFuture<'static, Result<M::Result, SendError>> {
+    /// A question is refused at once while the child is down.
+    pub(crate) fn ask(&self, envelope: Envelope) -> Result<(), SendError> {
         if !self.stats.status().takes_messages() {
-            return std::future::ready(Err(self.down_reason())).boxed();
+            return Err(self.down_reason());
         }
-        match self.put(message) {
-            Ok(answered) => async move { answered.await.unwrap_or(Err(SendError::Interrupted)) }.boxed(),
-            Err(error) => {
-                let error = self.bury(type_name::<M>(), error);
-                std::future::ready(Err(error)).boxed()
-            }
-        }
+        self.put_or_bury(envelope)
     }
-}
 
-impl<A: Actor> Slot<A> {
+    fn put_or_bury(&self, envelope: Envelope) -> Result<(), SendError> {
+        let message = envelope.0.message_name();
+        self.put(envelope).map_err(|error| self.bury(message, error))
+    }
+
     pub(crate) fn want(&self, wanted: Wanted) {
         self.wanted.send_replace(wanted);
         self.control(Control::Attend);

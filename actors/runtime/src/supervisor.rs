@@ -28,7 +28,7 @@ use crate::host::{Control, Mode, Wanted};
 use crate::node::{ChildView, Counted, NodeView};
 use crate::spec::{Restart, Strategy};
 use crate::stats::{SAMPLE_EVERY, Status};
-use crate::supervisor::child::{AnyChild, Entry, Group, GroupState, Heard, too_many};
+use crate::supervisor::child::{Child, Entry, Group, GroupState, Heard, too_many};
 
 /// A child that ran this long has recovered: its next failure starts from the shortest back-off.
 const BACKOFF_RESET_AFTER: Duration = Duration::from_secs(60);
@@ -287,7 +287,7 @@ impl Handler<Shutdown> for Supervisor {
 
     fn handle(&mut self, _: Shutdown, _: &mut Context<Supervisor>) -> Self::Result {
         self.leaving = true;
-        let children: Vec<(Rc<dyn AnyChild>, Counted, u64)> =
+        let children: Vec<(Rc<Child>, Counted, u64)> =
             self.entries.iter().rev().map(|entry| (entry.child.clone(), entry.about.clone(), entry.start)).collect();
         let stop_all = async move {
             let mut cut = Vec::new();

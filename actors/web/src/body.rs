@@ -170,17 +170,27 @@ impl<T: DeserializeOwned> FromRequest for Form<T> {
         let request = request.clone();
         let payload = payload.take();
         Box::pin(async move {
-            let unusable =
-                |why: &str| Refusal::bad_request(format!("The form cannot be used: {why}.")).for_request(&request);
-            if !request.content_type().eq_ignore_ascii_case(FORM_TYPE) {
-                return Err(unusable(&format!("its content type is not {FORM_TYPE}")));
-            }
-            let body = read(&request, payload, Limits::of(&request).form_bytes_max, Format::Form).await;
-            let body = body.map_err(|error| error.refusal().for_request(&request))?;
-            request.extensions_mut().insert(FormExcerpt(body[..body.len().min(EXCERPT_BYTES_MAX)].to_vec()));
-            serde_urlencoded::from_bytes(&body).map(Form).map_err(|error| unusable(excerpt(&error.to_string())))
+            let body = read_form(&request, payload).await?;
+            serde_urlencoded::from_bytes(&body).map(Form).map_err(|error| unusable_form(&request, &error.to_string()))
         })
     }
+}
+
+/// The future is boxed so that it is compiled here, and not again for every form.
+fn read_form(request: &HttpRequest, payload: Payload) -> LocalBoxFuture<'_, Result<Vec<u8>, Refusal>> {
+    Box::pin(async move {
+        if !request.content_type().eq_ignore_ascii_case(FORM_TYPE) {
+            return Err(unusable_form(request, &format!("its content type is not {FORM_TYPE}")));
+        }
+        let body = read(request, payload, Limits::of(request).form_bytes_max, Format::Form).await;
+        let body = body.map_err(|error| error.refusal().for_request(request))?;
+        request.extensions_mut().insert(FormExcerpt(body[..body.len().min(EXCERPT_BYTES_MAX)].to_vec()));
+        Ok(body)
+    })
+}
+
+fn unusable_form(request: &HttpRequest, why: &str) -> Refusal {
+    Refusal::bad_request(format!("The form cannot be used: {}.", excerpt(why))).for_request(request)
 }
 
 struct FormExcerpt(Vec<u8>);

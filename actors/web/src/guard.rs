@@ -5,6 +5,7 @@ use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::http::{Method, header};
 use actix_web::middleware::Next;
 use actix_web::{Error, HttpMessage, HttpRequest, web};
+use futures_util::future::LocalBoxFuture;
 
 use crate::channel::Channel;
 use crate::doors::{Doors, Visitor, bearer};
@@ -15,11 +16,12 @@ use crate::sheet::seen_at;
 use crate::site::Site;
 
 /// The visitor, if they have the right. The route's guard may have authenticated them already.
-pub(crate) async fn visitor(request: &HttpRequest, right: Right) -> Result<Visitor, Refusal> {
+/// The future is boxed so that it is compiled here, and not again in every feature.
+pub(crate) fn visitor(request: &HttpRequest, right: Right) -> LocalBoxFuture<'_, Result<Visitor, Refusal>> {
     let seen = request.extensions().get::<Visitor>().cloned();
     match seen {
-        Some(visitor) if visitor.may(right) => Ok(visitor),
-        _ => admitted(request, right, &Reach::WholeChain).await,
+        Some(visitor) if visitor.may(right) => Box::pin(std::future::ready(Ok(visitor))),
+        _ => Box::pin(admitted(request, right, &Reach::WholeChain)),
     }
 }
 

@@ -77,6 +77,17 @@ impl Section {
         empty: &str,
         link: impl Fn(usize) -> Option<String>,
     ) -> Section {
+        self.with_report(words, made, rows_max, empty, &link)
+    }
+
+    fn with_report(
+        self,
+        words: &Words,
+        made: &report::Table,
+        rows_max: usize,
+        empty: &str,
+        link: &dyn Fn(usize) -> Option<String>,
+    ) -> Section {
         let cell = |row: usize, at: usize, cell: &report::Cell| {
             let text = cell.shown(words);
             let is_long = text.chars().count() > WIDE_CHARS;

@@ -74,18 +74,18 @@ impl<T> TableOf<T> {
 
     #[must_use]
     pub fn text<C: Into<Cell>>(self, title: String, cell: impl Fn(&T) -> C) -> TableOf<T> {
-        self.column(Column::text(title), cell)
+        self.column(Column::text(title), &|thing| cell(thing).into())
     }
 
     #[must_use]
     pub fn number<C: Into<Cell>>(self, title: String, cell: impl Fn(&T) -> C) -> TableOf<T> {
-        self.column(Column::number(title), cell)
+        self.column(Column::number(title), &|thing| cell(thing).into())
     }
 
-    fn column<C: Into<Cell>>(mut self, column: Column, cell: impl Fn(&T) -> C) -> TableOf<T> {
+    fn column(mut self, column: Column, cell: &dyn Fn(&T) -> Cell) -> TableOf<T> {
         self.table.columns.push(column);
         for (row, thing) in self.table.rows.iter_mut().zip(&self.things) {
-            row.push(cell(thing).into());
+            row.push(cell(thing));
         }
         self
     }

@@ -1,4 +1,4 @@
-//! What a supervisor keeps about a child and a group, and how it reaches a child whose type it does not know.
+//! What a supervisor keeps about a child and a group.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -10,49 +10,40 @@ use futures_util::future::{BoxFuture, FutureExt};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-use crate::actor::Actor;
+use crate::erased::InstanceFactory;
 use crate::host::{Control, Host, Observe, Wanted};
 use crate::node::Counted;
 use crate::slot::Slot;
-use crate::spec::{Backoff, Factory, Intensity, Strategy};
+use crate::spec::{Backoff, Intensity, Strategy};
 use crate::stats::Status;
 use crate::supervisor::Supervisor;
 
 /// A child that cannot say how it is within this time is shown as it was last seen.
 const OBSERVE_DEADLINE: Duration = Duration::from_millis(300);
 
-pub(crate) trait AnyChild {
-    fn launch(&self, supervisor: Addr<Supervisor>);
-    fn want(&self, wanted: Wanted);
-    fn control(&self, order: Control);
-    fn cut(&self, generation: u64);
-    fn at_rest(&self) -> BoxFuture<'static, ()>;
-    fn observe(&self) -> BoxFuture<'static, Option<serde_json::Value>>;
+pub(crate) struct Child {
+    pub(crate) slot: Arc<Slot>,
+    pub(crate) factory: Rc<InstanceFactory>,
 }
 
-pub(crate) struct Child<A: Actor> {
-    pub(crate) slot: Arc<Slot<A>>,
-    pub(crate) factory: Rc<Factory<A>>,
-}
-
-impl<A: Actor> AnyChild for Child<A> {
-    fn launch(&self, supervisor: Addr<Supervisor>) {
+impl Child {
+    pub(crate) fn launch(&self, supervisor: Addr<Supervisor>) {
         Host::launch(self.slot.clone(), self.factory.clone(), supervisor);
     }
 
-    fn want(&self, wanted: Wanted) {
+    pub(crate) fn want(&self, wanted: Wanted) {
         self.slot.want(wanted);
     }
 
-    fn control(&self, order: Control) {
+    pub(crate) fn control(&self, order: Control) {
         self.slot.control(order);
     }
 
-    fn cut(&self, generation: u64) {
+    pub(crate) fn cut(&self, generation: u64) {
         self.slot.cut(generation);
     }
 
-    fn at_rest(&self) -> BoxFuture<'static, ()> {
+    pub(crate) fn at_rest(&self) -> BoxFuture<'static, ()> {
         let mut at_rest = self.slot.at_rest.subscribe();
         async move {
             at_rest.wait_for(|rests| *rests).await.ok();
@@ -60,7 +51,7 @@ impl<A: Actor> AnyChild for Child<A> {
         .boxed()
     }
 
-    fn observe(&self) -> BoxFuture<'static, Option<serde_json::Value>> {
+    pub(crate) fn observe(&self) -> BoxFuture<'static, Option<serde_json::Value>> {
         let stats = self.slot.stats.clone();
         let Some(address) = self.slot.address.load_full().filter(|_| self.slot.may_be_observed()) else {
             return std::future::ready(stats.counts().last_state.clone()).boxed();
@@ -86,7 +77,7 @@ pub(crate) enum Heard {
 }
 
 pub(crate) struct Entry {
-    pub(crate) child: Rc<dyn AnyChild>,
+    pub(crate) child: Rc<Child>,
     pub(crate) about: Counted,
     pub(crate) group: usize,
     pub(crate) heard: Heard,
@@ -106,7 +97,7 @@ pub(crate) struct Entry {
 }
 
 impl Entry {
-    pub(crate) fn new(child: Rc<dyn AnyChild>, about: Counted, group: usize) -> Entry {
+    pub(crate) fn new(child: Rc<Child>, about: Counted, group: usize) -> Entry {
         Entry {
             child,
             about,

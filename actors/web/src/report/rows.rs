@@ -19,7 +19,12 @@ impl<T> Rows<T> {
     }
 
     #[must_use]
-    pub fn column(mut self, column: Column, cell: impl Fn(&T) -> Cell) -> Rows<T> {
+    pub fn column(self, column: Column, cell: impl Fn(&T) -> Cell) -> Rows<T> {
+        self.add(column, &cell)
+    }
+
+    /// Takes any closure, so that it is compiled once for a report and not for each column.
+    fn add(mut self, column: Column, cell: &dyn Fn(&T) -> Cell) -> Rows<T> {
         self.table.columns.push(column);
         for (row, thing) in self.table.rows.iter_mut().zip(&self.things) {
             row.push(cell(thing));
@@ -29,24 +34,24 @@ impl<T> Rows<T> {
 
     #[must_use]
     pub fn text<S: ToString>(self, name: &'static str, text: impl Fn(&T) -> S) -> Rows<T> {
-        self.column(Column::text(name), |thing| Cell::Text(text(thing).to_string()))
+        self.add(Column::text(name), &|thing| Cell::Text(text(thing).to_string()))
     }
 
     /// Words of a closed list.
     #[must_use]
     pub fn word<W: Into<String>>(self, name: &'static str, word: impl Fn(&T) -> W) -> Rows<T> {
-        self.column(Column::text(name), |thing| Cell::Word(word(thing).into()))
+        self.add(Column::text(name), &|thing| Cell::Word(word(thing).into()))
     }
 
     #[must_use]
     pub fn count<N: TryInto<i64>>(self, name: &'static str, count: impl Fn(&T) -> N) -> Rows<T> {
-        self.column(Column::count(name), |thing| Cell::Count(count(thing).try_into().unwrap_or(i64::MAX)))
+        self.add(Column::count(name), &|thing| Cell::Count(count(thing).try_into().unwrap_or(i64::MAX)))
     }
 
     /// In minor units. A cell without an amount is empty.
     #[must_use]
     pub fn money<M: Into<Option<i64>>>(self, name: &'static str, minor: impl Fn(&T) -> M) -> Rows<T> {
-        self.column(Column::money(name), |thing| match minor(thing).into() {
+        self.add(Column::money(name), &|thing| match minor(thing).into() {
             Some(minor) => Cell::Money(Money::from_minor(minor)),
             None => Cell::Text(String::new()),
         })
@@ -56,7 +61,7 @@ impl<T> Rows<T> {
     #[must_use]
     pub fn quantity<Q: Into<Option<Quantity>>>(self, name: &'static str, quantity: impl Fn(&T) -> Q) -> Rows<T> {
         let column = Column { name, kind: Kind::Quantity, summed: false };
-        self.column(column, |thing| quantity(thing).into().map_or(Cell::Text(String::new()), Cell::Quantity))
+        self.add(column, &|thing| quantity(thing).into().map_or(Cell::Text(String::new()), Cell::Quantity))
     }
 
     /// The sum of the last column over all rows is meaningful.
