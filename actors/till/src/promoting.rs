@@ -1,5 +1,6 @@
 //! Keeps the open sale's promotions up to date after every command, and writes down why before it is paid.
 
+mod cache;
 mod coupons;
 pub(crate) mod returns;
 
@@ -15,6 +16,7 @@ use domain::receipt::{Event, Input, Receipt};
 use domain::tender::TenderKind;
 use messages::v1::till::{Explained, TillCommand, TillError, TillReply};
 
+use self::cache::OutcomeCache;
 use crate::books::{Books, refused};
 use crate::desk::Record;
 use crate::draft::Draft;
@@ -36,6 +38,7 @@ pub(crate) struct Promoting {
     refused: Vec<(Vec<Use>, Verdict)>,
     /// The head office has failed to answer once; the customer does not wait for it again.
     is_cut_off: bool,
+    pub(crate) outcomes: OutcomeCache,
 }
 
 /// How the customer is about to pay.
@@ -102,7 +105,7 @@ impl Till {
     fn outcome(&self, sale: &Receipt, intent: Intent) -> (Basket, Outcome) {
         let rules = self.rules();
         let basket = self.basket(&rules, sale, intent);
-        let outcome = rules.apply(&self.books.settings.store, &basket);
+        let outcome = self.promoting.outcomes.outcome(&rules, &self.books.settings.store, &basket);
         (basket, outcome)
     }
 

@@ -88,6 +88,8 @@ pub struct TillState {
     pub lines: usize,
     pub journal: u64,
     pub commits: u64,
+    /// How often the promotions of the open receipt were computed.
+    pub promotion_runs: u64,
     pub waits_for: Option<String>,
 }
 
@@ -176,6 +178,7 @@ impl Actor for Till {
             lines: self.books.receipt().map_or(0, |receipt| receipt.lines().len()),
             journal: self.books.head().sequence,
             commits: self.books.commits(),
+            promotion_runs: self.promoting.outcomes.engine_runs(),
             waits_for: self.devices.trouble.as_ref().map(|trouble| trouble.reason.to_string()),
         }
     }
