@@ -3,6 +3,7 @@
 //! Each file in `parsers/` has `seeds`, which are good inputs, and `check`, which must hold for any bytes.
 
 mod barcodes;
+mod bodies;
 mod conditions;
 mod device_answers;
 mod frontol;
@@ -97,4 +98,9 @@ fn damaged_receipt_templates_are_refused_or_fit_the_paper() {
 #[test]
 fn damaged_seating_plans_are_refused_or_can_be_sold() {
     try_damaged(seating_plans::check, &seating_plans::seeds(), 1_000);
+}
+
+#[test]
+fn damaged_bodies_are_never_read_otherwise_than_by_the_releases() {
+    try_damaged(bodies::check, &bodies::seeds(), 10_000);
 }

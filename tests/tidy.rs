@@ -169,6 +169,34 @@ fn failures_are_handled_not_unwrapped() {
 }
 
 #[test]
+fn only_calls_to_c_libraries_are_unsafe() {
+    const CALLERS: &[&str] = &["migrations/src/sqlite_options.rs", "actors/program/src/memory.rs"];
+    none(lines(
+        |source| !CALLERS.contains(&source.path.as_str()),
+        |line| has_word(&line.code, "unsafe") || has_word(&line.code, "unsafe_code"),
+        "is unsafe code; find a safe way",
+    ));
+}
+
+#[test]
+fn connections_are_made_in_one_place() {
+    none(lines(
+        |source| source.path.contains("/src/") && source.path != "migrations/src/database.rs",
+        |line| line.code.contains("Database::connect("),
+        "may use SQLite before its options are set; call `migrations::database::connect`",
+    ));
+}
+
+#[test]
+fn message_pack_has_one_reader() {
+    none(lines(
+        |source| source.path.contains("/src/"),
+        |line| line.code.contains("rmp_serde::from_"),
+        "compiles a whole parser for each type that it reads; use `messages::codec`",
+    ));
+}
+
+#[test]
 fn bodies_are_read_within_their_limits() {
     none(lines(
         |source| source.path.contains("/src/"),

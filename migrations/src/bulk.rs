@@ -13,6 +13,7 @@ pub const VARIABLES_MAX: usize = 32_766;
 /// Rows per insert for SQLite. The driver keeps its last 100 statements compiled, and one of thousands of rows would
 /// take megabytes without ever being used again.
 const INSERT_ROWS_MAX: usize = 64;
+const PADDED_ROWS: [usize; 3] = [1, 16, INSERT_ROWS_MAX];
 
 /// Describes an insert or upsert. A row's values come in the order `key`, `new`, `add`, `replace`. Table and column
 /// names are constants in the source, never outside input.
@@ -92,9 +93,7 @@ pub async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> 
     }
     let mut values = values.into_iter();
     while let count @ 1.. = (values.len() / width).min(INSERT_ROWS_MAX) {
-        let mut rows = String::new();
-        places(&mut rows, backend, count, width);
-        let insert = Statement::from_sql_and_values(backend, shape.sql(&rows), values.by_ref().take(count * width));
+        let insert = by_rows(shape, values.by_ref().take(count * width).collect(), width);
         if count < INSERT_ROWS_MAX {
             return writes.add(insert).await;
         }
@@ -103,6 +102,21 @@ pub async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> 
         writes.transaction().execute_raw(insert).await?;
     }
     Ok(())
+}
+
+/// Rows are padded to one of a few counts. A batch then has a text that SQLite has compiled before, though no two
+/// receipts have the same number of lines.
+fn by_rows(shape: &Shape, mut values: Vec<Value>, width: usize) -> Statement {
+    let count = values.len() / width;
+    let padded = PADDED_ROWS.into_iter().find(|padded| *padded >= count).unwrap_or(count);
+    let mut rows = String::new();
+    places(&mut rows, DbBackend::Sqlite, padded, width);
+    if (2..INSERT_ROWS_MAX).contains(&count) {
+        rows = format!("SELECT * FROM ({rows}) LIMIT ?");
+        values.resize(padded * width, Value::BigInt(None));
+        values.push((count as i64).into());
+    }
+    Statement::from_sql_and_values(DbBackend::Sqlite, shape.sql(&rows), values)
 }
 
 fn by_columns(shape: &Shape, values: Vec<Value>) -> Result<Statement, DbErr> {

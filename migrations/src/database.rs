@@ -5,23 +5,20 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use futures_util::future::BoxFuture;
 use sea_orm::sqlx::Connection;
 use sea_orm::{
     ConnectOptions, ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbErr, SqliteTransactionMode, Statement,
     TransactionOptions, TransactionTrait,
 };
-use sea_orm_migration::MigratorTrait;
 
-use crate::{backup, lease};
+use crate::{NodeSchema, backup, lease, sqlite_options};
 
-/// Readers of one SQLite file: a till needs one, a server's pages a few.
-const READERS_MAX: u32 = 4;
 /// How long a writer waits for a lock that another process holds.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
-/// Page cache of a connection, in KiB. A till keeps a million barcodes on disk and few of them in memory.
-const CACHE_KIB: u32 = 8 * 1024;
+const WRITER: PoolSize = PoolSize { connections_max: 1, cache_kib: 8 * 1024 };
 
-/// WAL pages between checkpoints: 16 MiB, or 64 with the account book's larger pages. Commits then seldom wait for a
+/// WAL pages between checkpoints: 16 MiB with pages of 4 KiB. Commits then seldom wait for a
 /// checkpoint, and a page that many receipts change is copied only once.
 const CHECKPOINT_PAGES: u32 = 4_096;
 
@@ -36,6 +33,14 @@ const MIGRATE_LEASE: Duration = Duration::from_secs(10);
 /// How long a start waits while another process brings the schema up to date.
 const MIGRATE_WITHIN: Duration = Duration::from_secs(120);
 const MIGRATE_LOOKS: Duration = Duration::from_millis(200);
+
+/// Limits the connections to a SQLite file. Each has a thread, a cache of pages and a copy of the schema.
+#[derive(Clone, Copy, Debug)]
+pub struct PoolSize {
+    pub connections_max: u32,
+    /// The cache of each connection, in KiB.
+    pub cache_kib: u32,
+}
 
 /// Where a node's database is.
 #[derive(Clone, PartialEq, Eq)]
@@ -93,7 +98,7 @@ pub struct Database {
 }
 
 impl Database {
-    pub async fn open<M: MigratorTrait>(at: &Location) -> Result<Database, DbErr> {
+    pub async fn open<M: NodeSchema>(at: &Location) -> Result<Database, DbErr> {
         match at {
             Location::File(file) => Database::open_sqlite::<M>(file).await,
             Location::Postgres(url) => Database::open_postgres::<M>(url, POSTGRES_CONNECTIONS_MAX).await,
@@ -102,11 +107,11 @@ impl Database {
 
     /// Open for a command that may run alongside a node of another version. A missing database is created; an older one
     /// is not upgraded, and gives an error.
-    pub async fn open_beside<M: MigratorTrait>(at: &Location) -> Result<Database, DbErr> {
+    pub async fn open_beside<M: NodeSchema>(at: &Location) -> Result<Database, DbErr> {
         let pool = match at {
             Location::File(file) if !file.is_file() => return Database::open::<M>(at).await,
-            Location::File(file) => connect_file(file, 1).await?,
-            Location::Postgres(url) => sea_orm::Database::connect(postgres(url, 1)).await?,
+            Location::File(file) => connect_file::<M>(file, WRITER).await?,
+            Location::Postgres(url) => connect(postgres(url, 1)).await?,
         };
         let upgraded = Database::require_upgraded::<M>(&pool).await;
         pool.close().await?;
@@ -115,7 +120,7 @@ impl Database {
     }
 
     /// Fails, saying what to do, if the schema is that of an earlier version.
-    pub async fn require_upgraded<M: MigratorTrait>(pool: &DatabaseConnection) -> Result<(), DbErr> {
+    pub async fn require_upgraded<M: NodeSchema>(pool: &DatabaseConnection) -> Result<(), DbErr> {
         let pending = M::get_pending_migrations_read_only(pool).await?.len();
         if (1..M::migrations().len()).contains(&pending) {
             let what = "it is from an earlier version: start its node once with this version, which upgrades it";
@@ -125,8 +130,8 @@ impl Database {
     }
 
     /// Open, or make, the SQLite file and bring its schema up to date. A copy from before an upgrade stays beside it.
-    pub async fn open_sqlite<M: MigratorTrait>(file: &Path) -> Result<Database, DbErr> {
-        let writer = connect_file(file, 1).await?;
+    pub async fn open_sqlite<M: NodeSchema>(file: &Path) -> Result<Database, DbErr> {
+        let writer = connect_file::<M>(file, WRITER).await?;
         // An upgrade takes the write lock. Commands that look into the file of a running node must not wait for it.
         let pending = M::get_pending_migrations_read_only(&writer).await?.len();
         if pending > 0 {
@@ -135,27 +140,27 @@ impl Database {
             }
             upgrade::<M>(&writer, None).await?;
         }
-        let reader = connect_file(file, READERS_MAX).await?;
+        let reader = connect_file::<M>(file, M::READERS).await?;
         Ok(Database { writer, reader })
     }
 
     /// Connect to PostgreSQL and bring the schema up to date.
-    pub async fn open_postgres<M: MigratorTrait>(url: &str, connections_max: u32) -> Result<Database, DbErr> {
-        let pool = sea_orm::Database::connect(postgres(url, connections_max)).await?;
+    pub async fn open_postgres<M: NodeSchema>(url: &str, connections_max: u32) -> Result<Database, DbErr> {
+        let pool = connect(postgres(url, connections_max)).await?;
         warn_of_order(&pool).await?;
         migrate::<M>(&pool).await?;
         Ok(Database { writer: pool.clone(), reader: pool })
     }
 
     /// Like [`Database::open_postgres`], with the tables in a separate schema.
-    pub async fn open_postgres_schema<M: MigratorTrait>(
+    pub async fn open_postgres_schema<M: NodeSchema>(
         url: &str,
         schema: &'static str,
         connections_max: u32,
     ) -> Result<Database, DbErr> {
         let mut options = postgres(url, connections_max);
         options.set_schema_search_path(schema);
-        let pool = sea_orm::Database::connect(options).await?;
+        let pool = connect(options).await?;
         let made = pool.execute_unprepared(&format!("CREATE SCHEMA IF NOT EXISTS {schema}")).await;
         if made.is_err() {
             // Another process made it at the same moment.
@@ -182,14 +187,22 @@ impl Database {
     }
 }
 
+/// Opens a pool without looking at the schema. Every connection of a program is made here.
+///
+/// The future is boxed so that both drivers are compiled here, and not again in every crate that awaits it.
+pub fn connect(options: ConnectOptions) -> BoxFuture<'static, Result<DatabaseConnection, DbErr>> {
+    sqlite_options::apply();
+    Box::pin(sea_orm::Database::connect(options))
+}
+
 async fn begin(writer: &DatabaseConnection) -> Result<DatabaseTransaction, DbErr> {
     let options =
         TransactionOptions { sqlite_transaction_mode: Some(SqliteTransactionMode::Immediate), ..Default::default() };
     writer.begin_with_options(options).await
 }
 
-async fn connect_file(file: &Path, connections_max: u32) -> Result<DatabaseConnection, DbErr> {
-    sea_orm::Database::connect(sqlite(&format!("sqlite://{}?mode=rwc", file.display()), connections_max)).await
+async fn connect_file<M: NodeSchema>(file: &Path, pool: PoolSize) -> Result<DatabaseConnection, DbErr> {
+    connect(sqlite(&format!("sqlite://{}?mode=rwc", file.display()), pool, M::PAGE_BYTES)).await
 }
 
 /// Copy the database so that the upgrade can be rolled back. The node starts even if there is no room for the copy.
@@ -201,10 +214,10 @@ async fn keep_copy(writer: &DatabaseConnection, file: &Path) {
     }
 }
 
-fn sqlite(url: &str, connections_max: u32) -> ConnectOptions {
+fn sqlite(url: &str, pool: PoolSize, page_bytes: u32) -> ConnectOptions {
     let mut options = ConnectOptions::new(url);
     options
-        .max_connections(connections_max)
+        .max_connections(pool.connections_max)
         .min_connections(1)
         .acquire_timeout(Duration::from_secs(30))
         // File connections do not drop. A ping before each statement would double the work, and a recycled connection
@@ -219,13 +232,14 @@ fn sqlite(url: &str, connections_max: u32) -> ConnectOptions {
         .map_sqlx_sqlite_before_acquire(|connection, _| {
             Box::pin(std::future::ready(Ok(!connection.is_in_transaction())))
         })
-        .map_sqlx_sqlite_opts(|sqlite| {
+        .map_sqlx_sqlite_opts(move |sqlite| {
             sqlite
+                .page_size(page_bytes)
                 .journal_mode(sea_orm::sqlx::sqlite::SqliteJournalMode::Wal)
                 .synchronous(sea_orm::sqlx::sqlite::SqliteSynchronous::Full)
                 .foreign_keys(true)
                 .busy_timeout(BUSY_TIMEOUT)
-                .pragma("cache_size", format!("-{CACHE_KIB}"))
+                .pragma("cache_size", format!("-{}", pool.cache_kib))
                 // Statement journals are small, so keep them in memory.
                 .pragma("temp_store", "MEMORY")
                 .pragma("wal_autocheckpoint", CHECKPOINT_PAGES.to_string())
@@ -260,7 +274,7 @@ async fn warn_of_order(pool: &DatabaseConnection) -> Result<(), DbErr> {
 }
 
 /// Bring the schema up to date, one process at a time: the others wait, and then find it done.
-async fn migrate<M: MigratorTrait>(pool: &DatabaseConnection) -> Result<(), DbErr> {
+async fn migrate<M: NodeSchema>(pool: &DatabaseConnection) -> Result<(), DbErr> {
     lease::make_table(pool).await?;
     lease::offer(pool, &[MIGRATE.to_owned()]).await?;
     let holder = format!("process {} ({:016x})", std::process::id(), rand::random::<u64>());
@@ -285,7 +299,7 @@ async fn migrate<M: MigratorTrait>(pool: &DatabaseConnection) -> Result<(), DbEr
 
 /// Upgrade the schema in one transaction: a process that dies in the middle leaves the old one. `fence`: only while
 /// this process still holds the lease.
-async fn upgrade<M: MigratorTrait>(pool: &DatabaseConnection, fence: Option<&lease::Fence>) -> Result<(), DbErr> {
+async fn upgrade<M: NodeSchema>(pool: &DatabaseConnection, fence: Option<&lease::Fence>) -> Result<(), DbErr> {
     let transaction = begin(pool).await?;
     if let Some(fence) = fence {
         fence.check(&transaction).await.map_err(|error| DbErr::Custom(error.to_string()))?;

@@ -26,3 +26,22 @@ pub(crate) async fn execute(manager: &SchemaManager<'_>, statements: &[&str]) ->
     }
     Ok(())
 }
+
+/// Makes a SQLite table anew with `statements`, which must give it the same columns. A table that has rows keeps its
+/// layout: a copy of years of rows would hold up the start, and might not fit on the disk.
+pub(crate) async fn recreate_if_empty(
+    manager: &SchemaManager<'_>,
+    table: &str,
+    statements: &[&str],
+) -> Result<(), DbErr> {
+    if manager.get_database_backend() != sea_orm::DbBackend::Sqlite {
+        return Ok(());
+    }
+    let first_row: Vec<i64> =
+        crate::rows(manager.get_connection(), &format!("SELECT 1 FROM {table} LIMIT 1"), []).await?;
+    if !first_row.is_empty() {
+        return Ok(());
+    }
+    execute(manager, &[&format!("DROP TABLE {table}")]).await?;
+    execute(manager, statements).await
+}

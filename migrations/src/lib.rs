@@ -50,6 +50,8 @@ pub mod m20261226_sales_days;
 pub mod m20261226_stock;
 pub mod m20261226_tickets;
 pub mod m20261227_business;
+pub mod m20261227_compact_server;
+pub mod m20261227_compact_till;
 pub mod m20261227_guards;
 pub mod m20261227_office_users;
 pub mod m20261227_revocations;
@@ -59,11 +61,14 @@ pub mod months;
 pub mod node_settings;
 #[cfg(feature = "scratch")]
 pub mod scratch;
+mod sqlite_options;
 pub mod trail;
 pub mod writes;
 
 use sea_orm::{ConnectionTrait, QueryResult, Statement, TryGetableMany};
 use sea_orm_migration::prelude::*;
+
+use crate::database::PoolSize;
 
 /// A statement for whichever database `on` is. Its values are `$1`, `$2` and so on.
 pub fn sql(on: &impl ConnectionTrait, text: &str, values: impl IntoIterator<Item = Value>) -> Statement {
@@ -94,9 +99,25 @@ pub async fn run(db: &impl ConnectionTrait, text: &str, values: impl IntoIterato
     Ok(db.execute_raw(sql(db, text, values)).await?.rows_affected())
 }
 
+/// One is for the cashier, and one for the link. A till keeps a million barcodes on disk and few of them in memory.
+const TILL_READERS: PoolSize = PoolSize { connections_max: 2, cache_kib: 2 * 1024 };
+
+/// The tables of one kind of database.
+pub trait NodeSchema: MigratorTrait {
+    /// The page size of a new SQLite file, in bytes. A commit writes every page that it changes in full.
+    const PAGE_BYTES: u32 = 4_096;
+    const READERS: PoolSize = PoolSize { connections_max: 4, cache_kib: 8 * 1024 };
+}
+
 /// The tables of a till: its journal and its outbox.
 #[derive(Debug)]
 pub struct TillMigrator;
+
+impl NodeSchema for TillMigrator {
+    /// A till changes a few bytes in each of a dozen pages, often on flash memory that wears out.
+    const PAGE_BYTES: u32 = 1_024;
+    const READERS: PoolSize = TILL_READERS;
+}
 
 impl MigratorTrait for TillMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
@@ -105,6 +126,7 @@ impl MigratorTrait for TillMigrator {
             Box::new(m20261125_till::Migration),
             Box::new(m20261126_till::Migration),
             Box::new(m20261128_recovery::Migration),
+            Box::new(m20261227_compact_till::Migration),
         ]
     }
 }
@@ -112,6 +134,10 @@ impl MigratorTrait for TillMigrator {
 /// The tables of a till's copy of the catalogue, in a file of its own.
 #[derive(Debug)]
 pub struct CatalogueMigrator;
+
+impl NodeSchema for CatalogueMigrator {
+    const READERS: PoolSize = TILL_READERS;
+}
 
 impl MigratorTrait for CatalogueMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
@@ -128,6 +154,8 @@ impl MigratorTrait for CatalogueMigrator {
 /// The tables of a store server and of the head office. They keep the same trade data, for one store or for all.
 #[derive(Debug)]
 pub struct ServerMigrator;
+
+impl NodeSchema for ServerMigrator {}
 
 impl MigratorTrait for ServerMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
@@ -159,6 +187,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(m20261227_taxes::Migration),
             Box::new(m20261227_trail::Migration),
             Box::new(m20261227_guards::Migration),
+            Box::new(m20261227_compact_server::Migration),
         ]
     }
 }
@@ -166,6 +195,11 @@ impl MigratorTrait for ServerMigrator {
 /// The account book of a processing node, in a database of its own.
 #[derive(Debug)]
 pub struct AccountsMigrator;
+
+impl NodeSchema for AccountsMigrator {
+    /// A block can be a row of 1 MB.
+    const PAGE_BYTES: u32 = 16_384;
+}
 
 impl MigratorTrait for AccountsMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
@@ -177,6 +211,8 @@ impl MigratorTrait for AccountsMigrator {
 #[derive(Debug)]
 pub struct ScalesMigrator;
 
+impl NodeSchema for ScalesMigrator {}
+
 impl MigratorTrait for ScalesMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![Box::new(m20261127_scales::Migration)]
@@ -186,6 +222,8 @@ impl MigratorTrait for ScalesMigrator {
 /// A restaurant's orders, in a file of their own: a waiter must not wait for a receipt's commit.
 #[derive(Debug)]
 pub struct RestaurantMigrator;
+
+impl NodeSchema for RestaurantMigrator {}
 
 impl MigratorTrait for RestaurantMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
@@ -197,6 +235,8 @@ impl MigratorTrait for RestaurantMigrator {
 #[derive(Debug)]
 pub struct TicketsMigrator;
 
+impl NodeSchema for TicketsMigrator {}
+
 impl MigratorTrait for TicketsMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![Box::new(m20261226_tickets::Migration)]
@@ -206,6 +246,8 @@ impl MigratorTrait for TicketsMigrator {
 /// The queue of a print server, which may run on another machine.
 #[derive(Debug)]
 pub struct PrintMigrator;
+
+impl NodeSchema for PrintMigrator {}
 
 impl MigratorTrait for PrintMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {

@@ -5,8 +5,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
 
 use sea_orm::{ConnectionTrait, Statement};
-use sea_orm_migration::MigratorTrait;
 
+use crate::NodeSchema;
 use crate::database::{Database, Location};
 
 /// The server on which tests make their databases.
@@ -18,7 +18,7 @@ pub async fn location(folder: &Path, file: &str) -> Location {
     let mut hasher = DefaultHasher::new();
     (std::process::id(), folder.join(file)).hash(&mut hasher);
     let name = format!("test_{:016x}", hasher.finish());
-    let maker = sea_orm::Database::connect(format!("{server}/postgres")).await.expect("the server of tests");
+    let maker = crate::database::connect(format!("{server}/postgres").into()).await.expect("the server of tests");
     let known = Statement::from_sql_and_values(
         maker.get_database_backend(),
         "SELECT 1 AS one FROM pg_database WHERE datname = $1",
@@ -39,7 +39,7 @@ pub async fn address(folder: &Path, file: &str) -> Option<String> {
     }
 }
 
-pub async fn open<M: MigratorTrait>(folder: &Path, file: &str) -> Database {
+pub async fn open<M: NodeSchema>(folder: &Path, file: &str) -> Database {
     let at = location(folder, file).await;
     Database::open::<M>(&at).await.unwrap_or_else(|error| panic!("{at} cannot be opened: {error}"))
 }

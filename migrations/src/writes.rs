@@ -3,7 +3,7 @@
 //! Each statement for SQLite is handed to another thread and back. For the small rows of a receipt this costs more than
 //! writing them.
 
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Statement, Value};
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, QueryTrait, Statement, Value};
 
 /// The most statements in one batch. Longer batches seldom repeat, so SQLite would have to prepare each one afresh.
 const WAITING_MAX: usize = 16;
@@ -36,6 +36,11 @@ impl<'t> Writes<'t> {
         self.sql.push_str(";\n");
         self.waiting += 1;
         if self.waiting == WAITING_MAX { self.flush().await } else { Ok(()) }
+    }
+
+    /// Adds a statement that was built from an entity.
+    pub async fn add_query(&mut self, query: impl QueryTrait) -> Result<(), DbErr> {
+        self.add(query.build(self.transaction.get_database_backend())).await
     }
 
     pub async fn flush(&mut self) -> Result<(), DbErr> {

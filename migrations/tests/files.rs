@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test binary: a failed step is a failed test")]
 
+use migrations::bulk::{self, Shape};
 use migrations::database::Database;
 use migrations::writes::Writes;
 use migrations::{AccountsMigrator, m20261126_accounts};
@@ -35,6 +36,8 @@ fn steps(last: &'static str) -> Vec<Box<dyn MigrationTrait>> {
 
 struct Whole;
 
+impl migrations::NodeSchema for Whole {}
+
 impl MigratorTrait for Whole {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         steps("CREATE TABLE e (f INT)")
@@ -43,6 +46,8 @@ impl MigratorTrait for Whole {
 
 /// The same, as far as a power cut lets it come.
 struct Broken;
+
+impl migrations::NodeSchema for Broken {}
 
 impl MigratorTrait for Broken {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
@@ -91,6 +96,8 @@ fn cols() -> [String; 3] {
 
 struct FirstAccounts;
 
+impl migrations::NodeSchema for FirstAccounts {}
+
 impl MigratorTrait for FirstAccounts {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![Box::new(m20261126_accounts::Migration)]
@@ -105,4 +112,41 @@ async fn an_account_book_of_the_first_release_is_kept_to_go_back_to() {
     Database::open_sqlite::<AccountsMigrator>(&book).await.unwrap().close().await.unwrap();
     assert!(copy.is_file());
     Database::open_sqlite::<FirstAccounts>(&copy).await.unwrap();
+}
+
+#[tokio::test]
+async fn a_bulk_write_stores_its_rows_and_none_of_their_padding() {
+    const SUMS: Shape = Shape::sums("sums", &["id"], &["amount"]);
+    let folder = tempfile::tempdir().unwrap();
+    let database = Database::open_sqlite::<migrations::TillMigrator>(&folder.path().join("till.sqlite")).await.unwrap();
+    let transaction = database.begin().await.unwrap();
+    migrations::run(&transaction, "CREATE TABLE sums (id BIGINT PRIMARY KEY, amount BIGINT)", []).await.unwrap();
+    for count in 0..=130_i64 {
+        let values = (0..count).flat_map(|id| [id.into(), 1_i64.into()]).collect();
+        bulk::write(&transaction, &SUMS, values).await.unwrap();
+    }
+    let stored: Vec<(i64, i64)> = migrations::rows(&transaction, "SELECT * FROM sums ORDER BY id", []).await.unwrap();
+    assert_eq!(stored, Vec::from_iter((0..130).map(|id| (id, 130 - id))));
+}
+
+#[tokio::test]
+async fn a_plan_does_not_depend_on_bound_values() {
+    let folder = tempfile::tempdir().unwrap();
+    let database = Database::open_sqlite::<migrations::TillMigrator>(&folder.path().join("till.sqlite")).await.unwrap();
+    // Only a plan that was made for the value could use the index.
+    let explain = "EXPLAIN QUERY PLAN SELECT body FROM receipt WHERE uid GLOB $1";
+    let plan: Vec<(i64, i64, i64, String)> = migrations::rows(&database.reader, explain, ["a*".into()]).await.unwrap();
+    assert_eq!(plan[0].3, "SCAN receipt");
+}
+
+#[tokio::test]
+async fn an_upgrade_keeps_the_rows_of_a_table_that_new_databases_lay_out_otherwise() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("till.sqlite");
+    let earlier = migrations::database::connect(format!("sqlite://{}?mode=rwc", file.display()).into()).await.unwrap();
+    migrations::TillMigrator::up(&earlier, Some(4)).await.unwrap();
+    migrations::run(&earlier, "INSERT INTO journal VALUES (7, 0, 'paid', X'C0', X'', X'')", []).await.unwrap();
+    earlier.close().await.unwrap();
+    let database = Database::open_sqlite::<migrations::TillMigrator>(&file).await.unwrap();
+    assert_eq!(migrations::rows::<i64>(&database.reader, "SELECT seq FROM journal", []).await.unwrap(), [7]);
 }

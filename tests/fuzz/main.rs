@@ -6,6 +6,8 @@
 
 #[path = "../parsers/barcodes.rs"]
 mod barcodes;
+#[path = "../parsers/bodies.rs"]
+mod bodies;
 #[path = "../parsers/conditions.rs"]
 mod conditions;
 #[path = "../parsers/device_answers.rs"]
@@ -39,6 +41,7 @@ struct Target {
 static TARGET: LazyLock<Target> =
     LazyLock::new(|| match env::var("OPENSTORE_FUZZ_TARGET").unwrap_or_default().as_str() {
         "barcodes" => Target { seeds: barcodes::seeds, check: barcodes::check },
+        "bodies" => Target { seeds: bodies::seeds, check: bodies::check },
         "conditions" => Target { seeds: conditions::seeds, check: conditions::check },
         "device_answers" => Target { seeds: device_answers::seeds, check: device_answers::check },
         "frontol" => Target { seeds: frontol::seeds, check: frontol::check },

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use chrono::TimeDelta;
 use domain::ids::TillId;
 use domain::promotion::Share;
-use messages::codec::from_body;
 use messages::v1::promotions::{PROMOTIONS, rules_of};
 use messages::v1::receipt::Receipt;
 use migrations::entity::{dataset_row, receipt};
@@ -72,7 +71,7 @@ async fn recomputed(reader: &DatabaseConnection) -> Vec<(Receipt, Vec<Share>)> {
     assert_eq!(unusable, [""; 0]);
     let stored = receipt::Entity::find().order_by_asc(receipt::Column::Sequence).all(reader).await.expect("receipts");
     let again = |row: receipt::Model| {
-        let receipt: Receipt = from_body(&row.body).expect("a receipt");
+        let receipt = Receipt::from_stored(&row.body).expect("a receipt");
         let shares = rules.apply(&receipt.store, &receipt.basket()).shares;
         (receipt, shares)
     };
@@ -150,6 +149,26 @@ fn retail_s21_a_till_whose_clock_is_three_hours_ahead_follows_the_store_and_rais
         let alarms = shop.incidents().await;
         assert!(alarms.len() == 1 && alarms[0].starts_with("The clock of till 1 is off by +1"), "{alarms:?}");
         shop.run(r#"{"do":"sell","code":"PASTE","expect":{"due":"80.00"}}"#).await;
+        shop.close().await;
+    });
+}
+
+#[test]
+fn the_engine_runs_only_when_the_basket_has_changed() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let mut runs_after = async |script: &str| {
+            shop.run(script).await;
+            let store = domain::ids::StoreId::new("S1").expect("a code");
+            let till = shop.chain().till(&store, TillId(1)).expect("it runs");
+            let tree = till.node.look().await.expect("it answers");
+            let view = tree.children.into_iter().find(|child| child.path == "sales/till").expect("a till");
+            view.state.expect("it shows its state")["promotion_runs"].as_u64().expect("a number")
+        };
+        runs_after(r#"{"do":"promotion","name":"30 off","offer":{"threshold":[{"from":"200","amount":"30"}]}}"#).await;
+        assert_eq!(runs_after(r#"{"do":"sell","code":"PASTE","expect":{"due":"100.00"}}"#).await, 1);
+        assert_eq!(runs_after(r#"{"do":"sell","code":"PASTE","expect":{"due":"170.00"}}"#).await, 2);
+        assert_eq!(runs_after(r#"{"do":"scan","data":"4006381333931","expect":{"ok":false}}"#).await, 2);
         shop.close().await;
     });
 }

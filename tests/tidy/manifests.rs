@@ -11,6 +11,7 @@ use super::source::{root, sources};
 /// The crates that are not features. Any other is one.
 const FRAME: &[&str] = &[
     "domain",
+    "codec",
     "messages",
     "runtime",
     "link",
@@ -38,8 +39,9 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
         [&["domain", "messages", "runtime", "link", "sheets", "web", "program", "migrations"], more].concat()
     };
     Some(match name {
-        "domain" | "migrations" => vec![],
-        "messages" | "devices" | "sheets" => vec!["domain"],
+        "domain" | "codec" | "migrations" => vec![],
+        "messages" => vec!["domain", "codec"],
+        "devices" | "sheets" => vec!["domain"],
         "runtime" => vec!["domain", "messages"],
         "link" => vec!["domain", "messages", "runtime", "migrations"],
         "web" => vec!["domain", "messages", "runtime", "sheets"],

@@ -6,7 +6,6 @@ use chrono::{DateTime, Datelike, Days, NaiveDate};
 use domain::ids::ReceiptId;
 use domain::quantity::Quantity;
 use link::requests::NOT_KNOWN;
-use messages::codec::from_body;
 use messages::v1::receipt::{FiscalCode, FoundReceipt, Receipt, ReturnedLine};
 use messages::v1::requests::SaleBy;
 use migrations::bulk::VARIABLES_MAX;
@@ -116,8 +115,8 @@ async fn found(database: &DatabaseConnection, row: Model) -> Result<FoundReceipt
         "parked" => return Err(FindError::Parked { uid }),
         _ => {}
     }
-    let receipt: Receipt =
-        from_body(&row.body).map_err(|error| FindError::Unreadable { uid, reason: error.to_string() })?;
+    let receipt =
+        Receipt::from_stored(&row.body).map_err(|error| FindError::Unreadable { uid, reason: error.to_string() })?;
     Ok(FoundReceipt { receipt, returned: returned_of(database, uid).await? })
 }
 

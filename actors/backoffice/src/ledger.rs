@@ -74,8 +74,7 @@ impl TradeLedger {
             }
             outcomes.push(outcome);
         }
-        page.write(transaction).await?;
-        tills.write(transaction).await?;
+        page.write(transaction, tills).await?;
         if self.relay {
             let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == Outcome::Applied);
             let applied: Vec<&Received> = applied.map(|(received, _)| received).collect();
@@ -109,7 +108,7 @@ impl TradeLedger {
         match document {
             Document::ReceiptClosed(receipt) => {
                 tills.receipt(&receipt);
-                page.closed(*receipt, received.body.clone());
+                page.closed(*receipt, &received.body);
             }
             Document::ReceiptCancelled(cancelled) => {
                 tills.number(&cancelled.receipt);

@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{Datelike, Months, NaiveDate};
-use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
 use migrations::entity::{receipt, sales_customer, sales_hour, sales_item, sales_tender, sales_vat};
@@ -151,7 +150,7 @@ async fn computed(
         let Some(last) = page.last() else { return Ok(totals) };
         after = (last.till, last.sequence);
         for row in page.iter().filter(|row| is_closed(&row.kind)) {
-            let receipt: Receipt = from_body(&row.body).map_err(|error| RebuildError::Unreadable {
+            let receipt = Receipt::from_stored(&row.body).map_err(|error| RebuildError::Unreadable {
                 uid: row.uid.to_string(),
                 store: store.to_owned(),
                 reason: error.to_string(),

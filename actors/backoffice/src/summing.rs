@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chrono::NaiveDate;
-use messages::codec::from_body;
+use messages::v1::receipt::Receipt;
 use migrations::bulk::{self, Shape};
 use migrations::database::Database;
 use migrations::writes::Writes;
@@ -47,7 +47,7 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
     let select = "SELECT body FROM receipt WHERE business_day = $1 AND store = $2 AND kind IN ('sale', 'return')";
     let mut totals = Totals::default();
     for bodies in rows::<Vec<u8>>(&transaction, select, key()).await?.chunks(DECODED_AT_ONCE) {
-        bodies.iter().filter_map(|body| from_body(body).ok()).for_each(|receipt| totals.add(&receipt));
+        bodies.iter().filter_map(|body| Receipt::from_stored(body).ok()).for_each(|receipt| totals.add(&receipt));
         tokio::task::yield_now().await;
     }
     // Receipts that were archived or deleted go to a cashier without a number, so that the day still adds up.

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use domain::rights::Right;
-use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
 use migrations::bulk::{self, Shape};
 use migrations::database::Database;
@@ -90,7 +89,7 @@ async fn read_page(database: &Database, left: &void_backlog::Model) -> Result<()
         .await?;
     let mut rows = Vec::new();
     for row in &page {
-        match from_body(&row.body) {
+        match Receipt::from_stored(&row.body) {
             Ok(receipt) => add_rows(&mut rows, &receipt, &row.kind),
             Err(error) => tracing::warn!(uid = %row.uid, %error, "a receipt cannot be searched for voided lines"),
         }

@@ -109,7 +109,7 @@ pub(crate) async fn open_to_read(location: &Location) -> Result<DatabaseConnecti
         options.map_sqlx_sqlite_opts(move |sqlite| sqlite.filename(&file));
     }
     options.max_connections(1).sqlx_logging(false).acquire_timeout(std::time::Duration::from_secs(10));
-    sea_orm::Database::connect(options).await
+    migrations::database::connect(options).await
 }
 
 /// Lets SQLite read every page of the file.

@@ -95,7 +95,7 @@ async fn connected<T>(
         .sqlx_logging(false)
         .map_sqlx_sqlite_opts(|sqlite| sqlite.create_if_missing(true))
         .map_sqlx_postgres_opts(move |postgres| postgres.options([("statement_timeout", &timeout_ms)]));
-    let database = in_time(partner, sea_orm::Database::connect(options))
+    let database = in_time(partner, migrations::database::connect(options))
         .await
         // The driver may quote the address, with its password.
         .map_err(|error| {

@@ -72,8 +72,8 @@ impl Watcher {
         }
         let Some(mut own) = fleet.agent.report().await else { return Ok(()) };
         memory.storage_alarm.follow(fleet, own.concerns.get(Kind::StorageFailed.name()));
-        for dataset in PRICE_DATASETS {
-            own.served.insert(dataset.to_owned(), datasets::version(reader, dataset).await?);
+        for (dataset, version) in datasets::versions(reader, &PRICE_DATASETS).await? {
+            own.served.insert(dataset.to_owned(), version);
         }
         (own.parked, own.disk_percent) = (parked::count(reader).await?, fleet.disk.room().worrying());
         fleet.hear(own, now_ms());

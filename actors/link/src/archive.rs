@@ -8,16 +8,18 @@
 use std::time::Duration;
 
 use chrono::{DateTime, TimeDelta, Utc};
+use messages::codec::stored;
 use migrations::database::Database;
 use migrations::entity::document_block;
+use migrations::writes::Writes;
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
+    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
+    QueryOrder, QuerySelect,
 };
 
 use crate::chain::{Chain, signed};
 use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX, DOCUMENTS, ENVELOPE_BYTES_MAX, Numbered};
 use crate::frame::batch;
-use crate::packing;
 
 /// The peer name under which this node's own sent documents are archived.
 pub(crate) const OWN: &str = "";
@@ -27,16 +29,23 @@ const PRUNE_EVERY: Duration = Duration::from_secs(3_600);
 /// Twice what accumulates between two runs, so that a node that was switched off for a long time catches up.
 const PRUNE_AT_ONCE: TimeDelta = TimeDelta::hours(2);
 
-/// Archive `documents`, which must be consecutive, under `peer`.
-pub(crate) async fn keep<C: ConnectionTrait>(
-    db: &C,
+/// Archives `documents`, which must be consecutive, under `peer`.
+pub(crate) async fn keep(
+    transaction: &DatabaseTransaction,
     peer: &str,
     documents: &[Numbered],
     now_ms: i64,
 ) -> Result<(), DbErr> {
+    let mut writes = Writes::new(transaction);
+    add(&mut writes, peer, documents, now_ms).await?;
+    writes.flush().await
+}
+
+/// Like [`keep`], as part of a batch of writes.
+pub(crate) async fn add(writes: &mut Writes<'_>, peer: &str, documents: &[Numbered], now_ms: i64) -> Result<(), DbErr> {
     let (Some(first), Some(last)) = (documents.first(), documents.last()) else { return Ok(()) };
     let raw = batch::documents_to_bytes(documents);
-    let packed = packing::pack(&raw).map_err(|error| DbErr::Custom(error.to_string()))?;
+
     let block = document_block::ActiveModel {
         peer: Set(peer.to_owned()),
         channel: Set(i32::from(DOCUMENTS)),
@@ -46,10 +55,9 @@ pub(crate) async fn keep<C: ConnectionTrait>(
         raw_bytes: Set(
             i32::try_from(raw.len()).map_err(|_| DbErr::Type("a block of documents is too large".to_owned()))?
         ),
-        body: Set(packed),
+        body: Set(stored::compress(&raw)),
     };
-    document_block::Entity::insert(block).exec_without_returning(db).await?;
-    Ok(())
+    writes.add_query(document_block::Entity::insert(block)).await
 }
 
 /// The archived documents of `peer` after `sequence`, in order: as many as fit a frame, and at least one if there are
@@ -74,7 +82,7 @@ pub(crate) async fn after<C: ConnectionTrait>(db: &C, peer: &str, sequence: u64)
 }
 
 /// Delete the archived documents of `peer` after `sequence`.
-pub(crate) async fn truncate<C: ConnectionTrait>(db: &C, peer: &str, sequence: u64) -> Result<(), DbErr> {
+pub(crate) async fn truncate(db: &DatabaseTransaction, peer: &str, sequence: u64) -> Result<(), DbErr> {
     let Some(block) = first_after(db, peer, sequence).await? else { return Ok(()) };
     document_block::Entity::delete_many().filter(blocks_after(peer, sequence)?).exec(db).await?;
     let mut earlier = unpacked(&block)?;
@@ -157,7 +165,12 @@ fn unpacked(block: &document_block::Model) -> Result<Vec<Numbered>, DbErr> {
         DbErr::Type(format!("the kept documents {from} to {to} of \"{}\" cannot be read: {error}", block.peer))
     };
     let raw_bytes = usize::try_from(block.raw_bytes).map_err(|error| damaged(&error))?;
-    let raw = zstd::bulk::decompress(&block.body, raw_bytes).map_err(|error| damaged(&error))?;
+    let raw = if block.body.starts_with(&stored::HEADER) {
+        stored::decompress(&block.body).map_err(|error| damaged(&error))?.into_owned()
+    } else {
+        // Data formats 1 and 2 have a zstd frame without a dictionary.
+        zstd::bulk::decompress(&block.body, raw_bytes).map_err(|error| damaged(&error))?
+    };
     let count = u32::try_from(block.seq_to - block.seq_from + 1).map_err(|error| damaged(&error))?;
     batch::documents_from_bytes(&raw, count).map_err(|error| damaged(&error))
 }

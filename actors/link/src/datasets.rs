@@ -7,10 +7,11 @@ pub mod digest;
 pub mod read;
 pub mod table;
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use futures_util::future::BoxFuture;
-use migrations::entity::{dataset_head, dataset_row};
+use migrations::bulk::{self, Shape};
+use migrations::entity::dataset_head;
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
 
@@ -22,8 +23,8 @@ pub const ROW_ENVELOPE_BYTES: usize = 25;
 
 /// The largest row, in bytes: it must fit one frame.
 pub const ROW_BYTES_MAX: usize = 480 * 1024;
-/// Rows of one INSERT: five columns each, and SQLite takes 32,766 values.
-const INSERT_ROWS_MAX: usize = 5_000;
+const DATASET_ROW: Shape =
+    Shape { key: &["dataset", "key"], replace: &["version", "deleted", "body"], ..Shape::new("dataset_row", &[]) };
 
 /// A dataset row as it is replicated.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -101,6 +102,20 @@ pub async fn version<C: ConnectionTrait>(db: &C, dataset: &str) -> Result<u64, D
         Some(head) => number(head.version),
         None => Ok(0),
     }
+}
+
+/// The versions of several datasets, in one query.
+pub async fn versions<C: ConnectionTrait>(
+    db: &C,
+    datasets: &[&'static str],
+) -> Result<BTreeMap<&'static str, u64>, DbErr> {
+    let heads = dataset_head::Entity::find().all(db).await?;
+    let mut versions = BTreeMap::new();
+    for dataset in datasets {
+        let head = heads.iter().find(|head| head.dataset == *dataset);
+        versions.insert(*dataset, number(head.map_or(0, |head| head.version))?);
+    }
+    Ok(versions)
 }
 
 async fn change(
@@ -182,22 +197,9 @@ pub(crate) async fn write_rows(
     dataset: &str,
     changes: Vec<Change>,
 ) -> Result<(), DbErr> {
-    let mut changes = changes.into_iter().peekable();
-    while changes.peek().is_some() {
-        let mut rows = Vec::with_capacity(INSERT_ROWS_MAX.min(changes.size_hint().0));
-        for change in changes.by_ref().take(INSERT_ROWS_MAX) {
-            rows.push(dataset_row::ActiveModel {
-                dataset: Set(dataset.to_owned()),
-                key: Set(change.key),
-                version: Set(signed(change.version)?),
-                deleted: Set(change.deleted),
-                body: Set(change.body),
-            });
-        }
-        let newest = OnConflict::columns([dataset_row::Column::Dataset, dataset_row::Column::Key])
-            .update_columns([dataset_row::Column::Version, dataset_row::Column::Deleted, dataset_row::Column::Body])
-            .to_owned();
-        dataset_row::Entity::insert_many(rows).on_conflict(newest).exec_without_returning(transaction).await?;
+    let mut values = Vec::new();
+    for Change { key, version, deleted, body } in changes {
+        values.extend([dataset.into(), key.into(), signed(version)?.into(), deleted.into(), body.into()]);
     }
-    Ok(())
+    bulk::write(transaction, &DATASET_ROW, values).await
 }

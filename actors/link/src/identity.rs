@@ -104,6 +104,14 @@ impl NotePlace for PathBuf {
 
 fn write_whole(file: &Path, text: &str) -> io::Result<()> {
     use std::io::Write;
+    // A disk writes one sector whole or not at all. Replacing the file would write several blocks of the file system's
+    // own, after every receipt.
+    if let Ok(mut existing) = std::fs::File::options().write(true).open(file)
+        && existing.metadata()?.len() == text.len() as u64
+    {
+        existing.write_all(text.as_bytes())?;
+        return existing.sync_data();
+    }
     let beside = file.with_extension("state.new");
     let mut written = std::fs::File::create(&beside)?;
     written.write_all(text.as_bytes())?;

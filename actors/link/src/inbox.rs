@@ -18,9 +18,11 @@ use futures_util::future::BoxFuture;
 use migrations::database::Database;
 use migrations::entity::{inbox_cursor, origin_head};
 use migrations::lease::{Fence, FenceError, Fenced};
+use migrations::writes::Writes;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QuerySelect,
+    ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, InsertMany, QueryFilter,
+    QuerySelect,
 };
 
 use crate::apply::{Apply, Outcome, Peer};
@@ -165,8 +167,10 @@ pub async fn take_under(
             .collect();
         taken.parked = aside.len() as u64;
         parked::park(&transaction, peer, &aside).await?;
-        keep_heads(&transaction, heads).await?;
-        archive::keep(&transaction, &peer.name, batch, Utc::now().timestamp_millis()).await?;
+        let mut writes = Writes::new(&transaction);
+        writes.add_query(heads_kept(heads)?).await?;
+        archive::add(&mut writes, &peer.name, batch, Utc::now().timestamp_millis()).await?;
+        writes.flush().await?;
         transaction.commit().await?;
         return Ok(taken);
     }
@@ -219,7 +223,7 @@ impl ApplyAgain {
         }
         let lost = documents.iter().enumerate().filter(|(index, _)| !known.contains(index));
         received_of(transaction, lost.map(|(_, document)| document)).await?;
-        keep_heads(transaction, heads).await
+        heads_kept(heads)?.exec_without_returning(transaction).await.map(drop)
     }
 }
 
@@ -384,7 +388,8 @@ async fn origin_place(transaction: &DatabaseTransaction, key: &TillKey) -> Resul
     }
 }
 
-async fn keep_heads(transaction: &DatabaseTransaction, heads: BTreeMap<TillKey, Place>) -> Result<(), DbErr> {
+/// The statement that stores the tills' new heads. There must be at least one.
+fn heads_kept(heads: BTreeMap<TillKey, Place>) -> Result<InsertMany<origin_head::ActiveModel>, DbErr> {
     let mut rows = Vec::with_capacity(heads.len());
     for ((store, till), place) in heads {
         rows.push(origin_head::ActiveModel {
@@ -397,6 +402,5 @@ async fn keep_heads(transaction: &DatabaseTransaction, heads: BTreeMap<TillKey, 
     let newest = OnConflict::columns([origin_head::Column::Store, origin_head::Column::Till])
         .update_columns([origin_head::Column::Sequence, origin_head::Column::Chain])
         .to_owned();
-    origin_head::Entity::insert_many(rows).on_conflict(newest).exec_without_returning(transaction).await?;
-    Ok(())
+    Ok(origin_head::Entity::insert_many(rows).on_conflict(newest))
 }

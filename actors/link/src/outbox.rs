@@ -8,13 +8,14 @@
 use std::collections::BTreeSet;
 
 use domain::ids::{StoreId, TillId};
+use messages::codec::stored;
 use messages::v1::document::Document;
 use migrations::entity::{out_head, outbox};
 use migrations::writes::Writes;
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbErr, EntityTrait,
-    QueryFilter, QueryOrder, QuerySelect, QueryTrait, StreamTrait, UpdateMany,
+    QueryFilter, QueryOrder, QuerySelect, StreamTrait, UpdateMany,
 };
 use uuid::Uuid;
 
@@ -61,14 +62,14 @@ pub async fn append(
     let place = before(&head, 1)?.next(id, &body);
     let origin = Origin { store: store.clone(), till, sequence: place.sequence, chain: place.chain };
     let type_id = document.type_id();
-    let row = row(place, Received { id, type_id, schema: SCHEMA, origin: origin.clone(), created_ms, body })?;
-    let backend = ConnectionTrait::get_database_backend(transaction);
-    writes.add(outbox::Entity::insert(row).build(backend)).await?;
-    writes.add(chain_kept(place.chain).build(backend)).await?;
+    let row = row(place, &Received { id, type_id, schema: SCHEMA, origin: origin.clone(), created_ms, body })?;
+
+    writes.add_query(outbox::Entity::insert(row)).await?;
+    writes.add_query(chain_kept(place.chain)).await?;
     Ok(origin)
 }
 
-fn row(place: Place, document: Received) -> Result<outbox::ActiveModel, DbErr> {
+fn row(place: Place, document: &Received) -> Result<outbox::ActiveModel, DbErr> {
     Ok(outbox::ActiveModel {
         channel: Set(i32::from(DOCUMENTS)),
         seq: Set(signed(place.sequence)?),
@@ -80,7 +81,7 @@ fn row(place: Place, document: Received) -> Result<outbox::ActiveModel, DbErr> {
         sequence: Set(signed(document.origin.sequence)?),
         origin_chain: Set(document.origin.chain.to_vec()),
         created_ms: Set(document.created_ms),
-        body: Set(document.body),
+        body: Set(stored::compress(&document.body)),
         chain: Set(place.chain.to_vec()),
     })
 }
@@ -98,16 +99,16 @@ pub async fn relay(transaction: &DatabaseTransaction, documents: &[&Received]) -
         )));
     }
     let mut place = before(&head, documents.len())?;
-    let (mut writes, backend) = (Writes::new(transaction), ConnectionTrait::get_database_backend(transaction));
+    let mut writes = Writes::new(transaction);
     for part in documents.chunks(INSERT_ROWS_MAX) {
         let mut rows = Vec::with_capacity(part.len());
         for document in part {
             place = place.next(document.id, &document.body);
-            rows.push(row(place, (*document).clone())?);
+            rows.push(row(place, document)?);
         }
-        writes.add(outbox::Entity::insert_many(rows).build(backend)).await?;
+        writes.add_query(outbox::Entity::insert_many(rows)).await?;
     }
-    writes.add(chain_kept(place.chain).build(backend)).await?;
+    writes.add_query(chain_kept(place.chain)).await?;
     writes.flush().await
 }
 
@@ -120,7 +121,11 @@ pub struct Unsent {
 
 /// The unacknowledged documents. Costs two key look-ups, whatever the size of the backlog.
 pub async fn unsent<C: ConnectionTrait>(db: &C) -> Result<Unsent, DbErr> {
-    let heads = heads(db).await?;
+    unsent_at(db, heads(db).await?).await
+}
+
+/// The same, for heads that were just read.
+pub(crate) async fn unsent_at<C: ConnectionTrait>(db: &C, heads: Heads) -> Result<Unsent, DbErr> {
     let count = heads.last.sequence.saturating_sub(heads.acked.sequence);
     if count == 0 {
         return Ok(Unsent::default());
@@ -215,14 +220,20 @@ async fn waiting<C: ConnectionTrait + StreamTrait>(
     let mut documents = Vec::new();
     let mut bytes = 0;
     while let Some(row) = rows.try_next().await? {
-        bytes += row.body.len() + ENVELOPE_BYTES_MAX;
+        let numbered = numbered_from(row)?;
+        bytes += numbered.document.body.len() + ENVELOPE_BYTES_MAX;
         if bytes > bytes_max && !documents.is_empty() {
             return Ok(Read { documents, is_all: false });
         }
-        documents.push(numbered_from(row)?);
+        documents.push(numbered);
     }
     let is_all = documents.len() < documents_max;
     Ok(Read { documents, is_all })
+}
+
+/// A damaged body stays as it is. The node above then finds that the chain is broken, and raises an incident.
+fn plain_body(stored: &[u8]) -> Vec<u8> {
+    stored::decompress(stored).unwrap_or(stored.into()).into_owned()
 }
 
 fn numbered_from(row: outbox::Model) -> Result<Numbered, DbErr> {
@@ -239,7 +250,7 @@ fn numbered_from(row: outbox::Model) -> Result<Numbered, DbErr> {
                 chain: chain::hash(&row.origin_chain)?,
             },
             created_ms: row.created_ms,
-            body: row.body,
+            body: plain_body(&row.body),
         },
     })
 }
@@ -265,26 +276,29 @@ pub(crate) async fn chain_at(db: &DatabaseConnection, sequence: u64) -> Result<O
 pub(crate) async fn acknowledge(transaction: &DatabaseTransaction, acked: Place, now_ms: i64) -> Result<Place, DbErr> {
     let heads = heads(transaction).await?;
     let mut noted = heads.acked;
+    let mut writes = Writes::new(transaction);
     for _ in 0..BLOCKS_AT_ONCE_MAX {
         let mut block = waiting(transaction, noted.sequence, BATCH_DOCUMENTS_MAX, BATCH_BYTES_MAX).await?.documents;
         block.retain(|numbered| numbered.place.sequence <= acked.sequence);
         let Some(last) = block.last() else { break };
         noted = last.place;
-        archive::keep(transaction, archive::OWN, &block, now_ms).await?;
+        archive::add(&mut writes, archive::OWN, &block, now_ms).await?;
+        if noted.sequence == acked.sequence {
+            break;
+        }
     }
     let sequence = signed(noted.sequence)?;
-    out_head::Entity::update_many()
+    let advance = out_head::Entity::update_many()
         .col_expr(out_head::Column::AckedSeq, Expr::value(sequence))
         .col_expr(out_head::Column::AckedChain, Expr::value(noted.chain.to_vec()))
         .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)))
-        .filter(out_head::Column::AckedSeq.lt(sequence))
-        .exec(transaction)
-        .await?;
-    outbox::Entity::delete_many()
+        .filter(out_head::Column::AckedSeq.lt(sequence));
+    let remove = outbox::Entity::delete_many()
         .filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS)))
-        .filter(outbox::Column::Seq.lte(sequence))
-        .exec(transaction)
-        .await?;
+        .filter(outbox::Column::Seq.lte(sequence));
+    writes.add_query(advance).await?;
+    writes.add_query(remove).await?;
+    writes.flush().await?;
     Ok(noted)
 }
 
@@ -297,7 +311,7 @@ pub(crate) async fn unacknowledge(transaction: &DatabaseTransaction, place: Plac
         let end = documents.last().map(|numbered| numbered.place.sequence);
         let whole = end.filter(|end| *end == last + documents.len() as u64);
         last = whole.ok_or_else(|| DbErr::RecordNotFound(format!("the archive has a gap after document {last}")))?;
-        let rows = documents.into_iter().map(|numbered| row(numbered.place, numbered.document));
+        let rows = documents.into_iter().map(|numbered| row(numbered.place, &numbered.document));
         outbox::Entity::insert_many(rows.collect::<Result<Vec<_>, _>>()?).exec_without_returning(transaction).await?;
     }
     archive::truncate(transaction, archive::OWN, place.sequence).await?;
@@ -329,7 +343,7 @@ pub(crate) async fn rebase(
     let count = rows.len() as u64;
     let mut renumbered = Vec::with_capacity(rows.len());
     for row in rows {
-        last = last.next(row.id, &row.body);
+        last = last.next(row.id, &plain_body(&row.body));
         let mut row =
             outbox::ActiveModel { seq: Set(signed(last.sequence)?), chain: Set(last.chain.to_vec()), ..row.into() };
         if till.is_some() {

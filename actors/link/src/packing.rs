@@ -1,4 +1,4 @@
-//! Compression of frames and archived documents.
+//! Compression of frames.
 
 use std::cell::RefCell;
 use std::io;

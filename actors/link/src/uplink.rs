@@ -384,7 +384,7 @@ async fn believe(wiring: &Wiring) {
 async fn refresh(database: &Database, status: &RefCell<UplinkStatus>) {
     let read = async {
         let heads = outbox::heads(&database.reader).await?;
-        let unsent = outbox::unsent(&database.reader).await?;
+        let unsent = outbox::unsent_at(&database.reader, heads).await?;
         let parked = inbox::parked::count(&database.reader).await?;
         Ok::<_, sea_orm::DbErr>((heads, unsent, parked))
     };

@@ -1,12 +1,14 @@
 //! What the head office's own database has about a customer, beside the account book.
 
+use chrono::NaiveDate;
 use domain::loyalty::phone;
-use messages::codec::from_body;
+use messages::codec::stored::decompress;
+use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
 use migrations::trail::Action;
 use migrations::{rows, run};
-use sea_orm::{ConnectionTrait, DbBackend, DbErr};
+use sea_orm::{ConnectionTrait, DbErr};
 use serde_json::{Value, json};
 
 use crate::machine::customer::Customer;
@@ -26,28 +28,37 @@ pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result
     Ok(purchases)
 }
 
-/// The staff are left out, because they are other people.
+/// The day's sums say where the customer has been. The staff are left out, because they are other people.
 async fn purchases_as_typed(db: &impl ConnectionTrait, number: &str) -> Result<Vec<Value>, DbErr> {
-    let place =
-        if db.get_database_backend() == DbBackend::Sqlite { "INSTR(r.body, $2)" } else { "POSITION($2 IN r.body)" };
-    let select = format!(
-        "SELECT r.body FROM (SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1) visits \
-         JOIN receipt r USING (business_day, store) WHERE {place} > 0 ORDER BY r.at_ms DESC LIMIT {RECEIPTS_MAX}"
-    );
+    let visits = "SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1 ORDER BY business_day DESC";
+    let of_day = "SELECT body FROM receipt WHERE business_day = $1 AND store = $2";
+    let unreadable = |error: BodyError| DbErr::Custom(error.to_string());
     let mut purchases = Vec::new();
-    for body in rows::<Vec<u8>>(db, &select, [number.into(), number.as_bytes().to_vec().into()]).await? {
-        let receipt: Receipt = from_body(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
-        if receipt.customer.as_deref() == Some(number) {
-            let lines = receipt.lines.iter().filter(|line| !line.voided);
-            let lines =
-                lines.map(|line| json!({ "name": line.name, "quantity": line.quantity, "amount": line.amount }));
-            purchases.push(json!({
-                "receipt": receipt.full_number(), "at": receipt.at, "kind": receipt.kind, "card": number,
-                "total": receipt.total, "lines": Value::from_iter(lines),
-            }));
+    for (day, store) in rows::<(NaiveDate, String)>(db, visits, [number.into()]).await? {
+        if purchases.len() >= RECEIPTS_MAX {
+            break;
+        }
+        for stored in rows::<Vec<u8>>(db, of_day, [day.into(), store.into()]).await? {
+            let body = decompress(&stored).map_err(unreadable)?;
+            if memchr::memmem::find(&body, number.as_bytes()).is_none() {
+                continue;
+            }
+            let receipt: Receipt = from_body(&body).map_err(unreadable)?;
+            if receipt.customer.as_deref() == Some(number) {
+                purchases.push(purchase(&receipt));
+            }
         }
     }
     Ok(purchases)
+}
+
+fn purchase(receipt: &Receipt) -> Value {
+    let lines = receipt.lines.iter().filter(|line| !line.voided);
+    let lines = lines.map(|line| json!({ "name": line.name, "quantity": line.quantity, "amount": line.amount }));
+    json!({
+        "receipt": receipt.full_number(), "at": receipt.at, "kind": receipt.kind, "card": receipt.customer,
+        "total": receipt.total, "lines": Value::from_iter(lines),
+    })
 }
 
 /// The customer's entries in the log of changes, which have their earlier names and numbers.

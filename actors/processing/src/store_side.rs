@@ -389,7 +389,7 @@ impl Feed {
         let full = rows.len() as u64 == FEED_AT_ONCE;
         let mut settled = Vec::new();
         for row in rows.into_iter().filter(|row| row.kind == "sale" || row.kind == "return") {
-            let receipt: Receipt = from_body(&row.body).map_err(|error| FeedError::Body(row.uid, error))?;
+            let receipt = Receipt::from_stored(&row.body).map_err(|error| FeedError::Body(row.uid, error))?;
             if !receipt.accounts.is_empty() {
                 settled.push(settled_of(receipt));
             }

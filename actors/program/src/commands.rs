@@ -9,6 +9,7 @@ use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use serde::de::{DeserializeOwned, IntoDeserializer};
 
+use crate::memory;
 use crate::settings::SettingsError;
 
 /// Exit status for an invalid command line or invalid settings, as in `sysexits.h`.
@@ -49,14 +50,13 @@ pub fn main(
     features: &[Commands],
     arguments: impl IntoIterator<Item = OsString>,
 ) -> ExitCode {
-    // With huge pages, every buffer that is touched takes whole steps of 2 MiB.
-    #[cfg(target_os = "linux")]
-    nix::sys::prctl::set_thp_disable(true).ok();
+    memory::disable_huge_pages();
     let program = Command::new(name).version(env!("CARGO_PKG_VERSION")).subcommand_required(true);
     let program = features.iter().fold(program, |program, feature| (feature.add)(program));
     // Set last, because the doc comment of a feature's commands would replace it.
     let given = program.about(about).arg_required_else_help(true).get_matches_from(arguments);
     let done = runtime::system::run(async {
+        tokio::spawn(memory::release_regularly());
         match features.iter().find_map(|feature| (feature.run)(&given)) {
             Some(command) => command.await,
             None => Ok(ExitCode::from(EXIT_USAGE)),

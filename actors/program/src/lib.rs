@@ -6,6 +6,7 @@ pub mod commands;
 pub mod directory;
 pub mod feature;
 pub mod http;
+mod memory;
 pub mod office;
 pub mod recovery;
 pub mod settings;

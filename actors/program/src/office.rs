@@ -98,7 +98,7 @@ impl Office {
             }
         };
         options.max_connections(1).sqlx_logging(false);
-        sea_orm::Database::connect(options).await.with_context(|| format!("the database {at} cannot be read"))
+        migrations::database::connect(options).await.with_context(|| format!("the database {at} cannot be read"))
     }
 
     /// The machine's clock in the zone of the business. A head office that has no database yet has no zone either.

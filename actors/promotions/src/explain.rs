@@ -121,5 +121,5 @@ pub(crate) async fn find(reader: &DatabaseConnection, text: &str) -> Result<Opti
     let by_uid = text.trim().parse::<uuid::Uuid>().ok().map(|uid| Entity::find().filter(Column::Uid.eq(uid)));
     let Some(query) = by_uid.or_else(numbered) else { return Ok(None) };
     let row = query.one(reader).await?;
-    row.map(|row| messages::codec::from_body(&row.body).map_err(|error| DbErr::Custom(error.to_string()))).transpose()
+    row.map(|row| Receipt::from_stored(&row.body).map_err(|error| DbErr::Custom(error.to_string()))).transpose()
 }

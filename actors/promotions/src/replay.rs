@@ -9,7 +9,6 @@ use chrono::NaiveDate;
 use domain::item::Item;
 use domain::money::Money;
 use domain::promotion::{Basket, Outcome, Promotion, Rules, Verdict};
-use messages::codec::from_body;
 use messages::v1::catalogue::ITEMS;
 use messages::v1::receipt::Receipt;
 use sea_orm::{ConnectionTrait, DatabaseConnection};
@@ -88,7 +87,7 @@ pub async fn run(
             let values = [store.as_str().into(), till.into(), from.into(), to.into(), day.into()];
             let mut receipts: Vec<Receipt> = Vec::new();
             for row in reader.query_all_raw(sql(reader, page, values)).await? {
-                receipts.push(from_body(&row.try_get_by_index::<Vec<u8>>(0)?)?);
+                receipts.push(Receipt::from_stored(&row.try_get_by_index::<Vec<u8>>(0)?)?);
             }
             replay.look_up(reader, &receipts).await?;
             receipts.iter().for_each(|receipt| replay.add(receipt));

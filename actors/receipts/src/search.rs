@@ -11,6 +11,7 @@ use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use memchr::memmem;
 use messages::codec::from_body;
+use messages::codec::stored::decompress;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::entity::receipt::{Column, Entity};
 use sea_orm::sea_query::Expr;
@@ -120,7 +121,7 @@ impl Wanted {
             .add_option((!kinds.is_empty()).then(|| Column::Kind.is_in(kinds.to_vec())))
     }
 
-    /// Texts are stored as they are, so a body without them need not be decoded.
+    /// MessagePack keeps texts as they are, so a body without them need not be decoded.
     fn may_be_in(&self, body: &[u8]) -> bool {
         let code = if let Some(Goods::Code(code)) = &self.goods { Some(code) } else { None };
         [code, self.card.as_ref(), self.customer.as_ref(), self.group.as_ref()]
@@ -197,12 +198,16 @@ pub(crate) async fn search(
         rows.sort_by_key(|row| std::cmp::Reverse(row.0));
         searched += WINDOW_COST + (rows.len() as u64).max(moments.len() as u64 / SKIPPED_PER_READ);
         let mut last_ms = before_ms;
-        for (at_ms, kind, body) in rows.into_iter().filter(|row| wanted.may_be_in(&row.2)) {
+        let unreadable = |error| DbErr::Custom(format!("a receipt of {day}: {error}"));
+        for (at_ms, kind, body) in rows {
+            let body = decompress(&body).map_err(unreadable)?;
+            if !wanted.may_be_in(&body) {
+                continue;
+            }
             if found.receipts.len() >= FOUND_ENOUGH && at_ms < last_ms {
                 return Ok(Found { next: Some(Position { day, before_ms: last_ms }), ..found });
             }
-            let receipt: Receipt =
-                from_body(&body).map_err(|error| DbErr::Custom(format!("a receipt of {day}: {error}")))?;
+            let receipt: Receipt = from_body(&body).map_err(unreadable)?;
             if wanted.holds_for(&receipt) {
                 last_ms = at_ms;
                 found.receipts.push((kind, receipt));

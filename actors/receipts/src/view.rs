@@ -11,7 +11,6 @@ use domain::money::Money;
 use domain::receipt::PriceVat;
 use domain::receipt::off::{Off, OffBy};
 use link::datasets::read::by_keys;
-use messages::codec::from_body;
 use messages::v1::business::Directory;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use messages::v1::settings::{ReceiptText, Section as _, TILL_SETTINGS};
@@ -49,7 +48,7 @@ pub(crate) async fn find(page: &Reader, (store, till, sequence): &Number) -> Res
     let row = Entity::find_by_number(&store.replace('\0', "/"), *till, *sequence);
     let row = row.one(&page.reader).await.map_err(Refusal::failed)?;
     let row = row.ok_or_else(Refusal::no_such_page)?;
-    Ok((row.kind, from_body(&row.body).map_err(Refusal::failed)?))
+    Ok((row.kind, Receipt::from_stored(&row.body).map_err(Refusal::failed)?))
 }
 
 fn title(page: &Reader, kind: &str, receipt: &Receipt) -> String {

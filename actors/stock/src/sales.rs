@@ -7,7 +7,6 @@ use domain::numbers::Numbers;
 use domain::receipt::ReceiptKind;
 use domain::stock::recipe::Recipes;
 use domain::stock::{Key, Kind, Movement, PER_LINE};
-use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
 use migrations::bulk::{self, Shape};
 use sea_orm::DbErr;
@@ -148,7 +147,7 @@ pub(crate) async fn post_store(change: &Change, store: &str, cause: Cause) -> Re
             if at_ms >= since_ms {
                 till.posted.insert(sequence);
                 let is_closed = matches!(kind.as_str(), "sale" | "return");
-                let receipt = is_closed.then(|| from_body::<Receipt>(&body)).transpose().map_err(unreadable)?;
+                let receipt = is_closed.then(|| Receipt::from_stored(&body)).transpose().map_err(unreadable)?;
                 receipts.extend(receipt.map(|receipt| dated(receipt, at_ms)));
             }
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Deref, DerefMut};
 
-use messages::codec::to_body;
+use messages::codec::{DecodeError, decode, to_body};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 pub trait Stored {
     /// The rows that changed since the last call; `None` for one that was removed.
     fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)>;
-    fn load(&mut self, key: &[u8], row: &[u8]) -> Result<(), rmp_serde::decode::Error>;
+    fn load(&mut self, key: &[u8], row: &[u8]) -> Result<(), DecodeError>;
 }
 
 #[derive(Debug, PartialEq)]
@@ -64,8 +64,8 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Serialize + DeserializeOwned> Sto
         changed.map(|key| (to_body(&key), self.rows.get(&key).map(to_body))).collect()
     }
 
-    fn load(&mut self, key: &[u8], row: &[u8]) -> Result<(), rmp_serde::decode::Error> {
-        self.rows.insert(rmp_serde::from_slice(key)?, rmp_serde::from_slice(row)?);
+    fn load(&mut self, key: &[u8], row: &[u8]) -> Result<(), DecodeError> {
+        self.rows.insert(decode(key)?, decode(row)?);
         Ok(())
     }
 }
@@ -96,7 +96,7 @@ impl<V: Serialize + DeserializeOwned> Stored for One<V> {
         Vec::from_iter(std::mem::take(&mut self.is_changed).then(|| (to_body(&()), Some(to_body(&self.row)))))
     }
 
-    fn load(&mut self, _: &[u8], row: &[u8]) -> Result<(), rmp_serde::decode::Error> {
-        rmp_serde::from_slice(row).map(|row| self.row = row)
+    fn load(&mut self, _: &[u8], row: &[u8]) -> Result<(), DecodeError> {
+        decode(row).map(|row| self.row = row)
     }
 }

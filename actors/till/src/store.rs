@@ -1,11 +1,14 @@
 //! The till's tables: the journal, the desk as it last changed, and the receipts that ended.
 
+use std::borrow::Cow;
+
 use chrono::{DateTime, FixedOffset};
 use domain::ids::ReceiptId;
 use domain::journal::{Entry, Hash, Head};
 use domain::quantity::Quantity;
 use domain::receipt::{Event, Receipt, ReceiptKind};
 use link::outbox;
+use messages::codec::stored::{compress, decompress, from_stored};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::{AuditNoted, Document};
 use messages::v1::receipt as v1;
@@ -293,7 +296,7 @@ fn insert_entries(rows: &[Entry]) -> Result<Statement, DbErr> {
             signed(entry.sequence)?.into(),
             entry.at_ms.into(),
             entry.kind.as_ref().into(),
-            entry.body.clone().into(),
+            compress(&entry.body).into(),
             entry.previous.0.to_vec().into(),
             entry.hash.0.to_vec().into(),
         ]);
@@ -319,7 +322,7 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &Ended) -> Resul
         kind.into(),
         receipt.at.timestamp_millis().into(),
         receipt.total.minor().into(),
-        to_body(receipt).into(),
+        compress(&to_body(receipt)).into(),
         fiscal.map(|fiscal| fiscal.device.clone()).into(),
         fiscal.map(|fiscal| i64::from(fiscal.number)).into(),
     ];
@@ -384,11 +387,14 @@ pub(crate) async fn entries(connection: &impl ConnectionTrait, from: u64, limit:
 }
 
 fn entry(row: &QueryResult) -> Result<Entry, DbErr> {
+    let stored: Vec<u8> = row.try_get("", "body")?;
+    // A damaged body stays as it is, so that the check of the chain names its entry.
+    let body = decompress(&stored).map_or_else(|_| stored.clone(), Cow::into_owned);
     Ok(Entry {
         sequence: unsigned(row.try_get("", "seq")?)?,
         at_ms: row.try_get("", "at_ms")?,
         kind: row.try_get::<String>("", "kind")?.into(),
-        body: row.try_get("", "body")?,
+        body,
         previous: hash(row.try_get("", "prev")?)?,
         hash: hash(row.try_get("", "hash")?)?,
     })
@@ -437,7 +443,7 @@ pub(crate) fn statement(sql: &str, values: impl IntoIterator<Item = Value>) -> S
 
 /// Decodes the column `body`.
 pub(crate) fn body<T: DeserializeOwned>(row: &QueryResult) -> Result<T, DbErr> {
-    from_body(&row.try_get::<Vec<u8>>("", "body")?).map_err(unreadable)
+    from_stored(&row.try_get::<Vec<u8>>("", "body")?).map_err(unreadable)
 }
 
 fn signed(number: u64) -> Result<i64, DbErr> {

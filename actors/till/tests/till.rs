@@ -14,6 +14,8 @@ mod change;
 mod clawback;
 #[path = "till/codes.rs"]
 mod codes;
+#[path = "till/compression.rs"]
+mod compression;
 #[path = "till/crashes.rs"]
 mod crashes;
 #[path = "till/disks.rs"]

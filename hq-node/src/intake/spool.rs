@@ -125,7 +125,7 @@ impl Part<'_> {
             body.resize(usize::from_le_bytes(length), 0);
             self.file.read_exact(&mut body)?;
             bytes += body.len();
-            records.push(rmp_serde::from_slice(&body).map_err(io::Error::other)?);
+            records.push(messages::codec::decode(&body).map_err(io::Error::other)?);
         }
         Ok(records)
     }

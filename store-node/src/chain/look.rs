@@ -47,31 +47,38 @@ impl Chain {
     pub async fn settle(&self, deadline: Duration) -> anyhow::Result<()> {
         let settled = async {
             while self.accounts_turn().await? {}
-            loop {
-                if self.is_settled().await? {
-                    return Ok(());
-                }
+            // Only a store that is behind is asked again and again. In the end all must agree in one pass.
+            while let Some(store) = self.first_unsettled().await? {
                 tokio::time::sleep(LOOK_EVERY).await;
+                while !self.is_settled(store).await? {
+                    tokio::time::sleep(LOOK_EVERY).await;
+                }
             }
+            Ok(())
         };
         tokio::time::timeout(deadline, settled).await.context("the connected nodes did not agree in time")?
     }
 
-    async fn is_settled(&self) -> anyhow::Result<bool> {
-        for (store, place) in &self.stores {
-            for (till, at) in &place.tills {
-                if at.line_up && !self.till_agrees(store, *till, place.line_up).await? {
-                    return Ok(false);
-                }
+    async fn first_unsettled(&self) -> anyhow::Result<Option<&StoreId>> {
+        for store in self.stores.keys() {
+            if !self.is_settled(store).await? {
+                return Ok(Some(store));
             }
-            if place.line_up && !agrees(&self.store_status(store).await?, &self.store_versions(store).await?) {
-                return Ok(false);
-            }
-            if !self.accounts_agree(store, place.line_up).await? {
+        }
+        Ok(None)
+    }
+
+    async fn is_settled(&self, store: &StoreId) -> anyhow::Result<bool> {
+        let place = self.place(store)?;
+        for (till, at) in &place.tills {
+            if at.line_up && !self.till_agrees(store, *till, place.line_up).await? {
                 return Ok(false);
             }
         }
-        Ok(true)
+        if place.line_up && !agrees(&self.store_status(store).await?, &self.store_versions(store).await?) {
+            return Ok(false);
+        }
+        self.accounts_agree(store, place.line_up).await
     }
 
     async fn till_agrees(&self, store: &StoreId, till: TillId, store_up: bool) -> anyhow::Result<bool> {
@@ -120,11 +127,10 @@ impl Chain {
 
     /// The dataset versions that a store should get from the head office; empty if that runs elsewhere.
     async fn store_versions(&self, store: &StoreId) -> anyhow::Result<BTreeMap<&'static str, u64>> {
-        let mut versions = BTreeMap::new();
-        if let Some(database) = self.hq_database() {
-            for dataset in DATASETS.into_iter().filter(|dataset| *dataset != ITEMS || !self.owns_items(store)) {
-                versions.insert(dataset, link::datasets::version(&database.reader, dataset).await?);
-            }
+        let Some(database) = self.hq_database() else { return Ok(BTreeMap::new()) };
+        let mut versions = link::datasets::versions(&database.reader, &DATASETS).await?;
+        if self.owns_items(store) {
+            versions.remove(ITEMS);
         }
         Ok(versions)
     }

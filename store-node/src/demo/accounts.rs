@@ -6,7 +6,6 @@ use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
 use domain::tender::Wallet;
-use messages::codec::from_body;
 use messages::v1::accounts::AccountOperation;
 use messages::v1::receipt::Receipt;
 use migrations::entity::receipt;
@@ -78,7 +77,7 @@ async fn receipts(chain: &Chain) -> anyhow::Result<(Sums, u64)> {
         }
         read += page.len() as u64;
         for row in page {
-            let receipt: Receipt = from_body(&row.body)?;
+            let receipt = Receipt::from_stored(&row.body)?;
             with_card += u64::from(receipt.customer.is_some());
             if row.kind == "sale" || row.kind == "return" {
                 receipt.accounts.iter().for_each(|what| sums.add(what));

@@ -383,7 +383,8 @@ impl Runner {
         }
         let documents = [("receipt", &reply.receipt), ("returned", &reply.returned)]
             .map(|(name, receipt)| (name.to_owned(), receipt.as_deref().map_or(Value::Null, shown)));
-        let Value::Object(mut fields) = json!(TillReply { receipts: None, ..reply }) else { return Map::new() };
+        let rest = TillReply { receipt: None, returned: None, receipts: None, ..reply };
+        let Value::Object(mut fields) = json!(rest) else { return Map::new() };
         fields.extend(documents);
         fields.retain(|name, value| !value.is_null() && (name != "notes" || *value != json!([])));
         fields

@@ -11,7 +11,6 @@ use domain::promotion::{Article, Basket, Promotion, Rules};
 use domain::quantity::Quantity;
 use link::apply::{Peer, PeerRole};
 use link::chain::Place;
-use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
 use migrations::{ServerMigrator, scratch};
 use sea_orm::{ConnectionTrait, DatabaseConnection, Statement};
@@ -99,7 +98,7 @@ async fn read_all(reader: &DatabaseConnection, count: u64) {
         for row in
             reader.query_all_raw(Statement::from_string(reader.get_database_backend(), text)).await.expect("rows")
         {
-            black_box(from_body::<Receipt>(&row.try_get_by_index::<Vec<u8>>(0).expect("a body")).expect("a receipt"));
+            black_box(Receipt::from_stored(&row.try_get_by_index::<Vec<u8>>(0).expect("a body")).expect("a receipt"));
         }
     }
 }

@@ -88,14 +88,13 @@ async fn book(
         } else {
             tills.receipt(&receipt);
             let body = to_body(&receipt);
-            page.closed(receipt, body);
+            page.closed(receipt, &body);
         }
     }
     if preview {
         return transaction.rollback().await;
     }
-    page.write(&transaction).await?;
-    tills.write(&transaction).await?;
+    page.write(&transaction, tills).await?;
     transaction.commit().await
 }
 

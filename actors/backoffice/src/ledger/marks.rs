@@ -10,12 +10,15 @@ use messages::v1::receipt::Receipt;
 use migrations::bulk::{self, Shape, VARIABLES_MAX};
 use migrations::entity::mark::{Column, Entity, Model};
 use migrations::entity::mark_claim;
+use migrations::writes::Writes;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
 
 use super::incident::{self, MARK_SOLD_TWICE};
 use super::page::whole;
 use crate::marks::{RETURNED, SOLD};
+
+const CLAIM_IDS_MIN: usize = 16;
 
 #[derive(Default)]
 pub(super) struct Marks {
@@ -47,11 +50,18 @@ impl Marks {
         }));
     }
 
-    pub(super) async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
-        for some in self.ended.chunks(VARIABLES_MAX) {
-            let held = mark_claim::Column::Receipt.is_in(some.to_vec());
-            mark_claim::Entity::delete_many().filter(held).exec(transaction).await?;
+    /// The units that these receipts had claimed are sold or free now.
+    pub(super) async fn release_claims(&self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
+        for some in self.ended.chunks(VARIABLES_MAX / 2) {
+            // A few lengths give a few texts, which stay compiled. A repeated id changes nothing.
+            let padded = some.iter().copied().cycle().take(some.len().next_power_of_two().max(CLAIM_IDS_MIN));
+            let held = mark_claim::Column::Receipt.is_in(padded);
+            writes.add_query(mark_claim::Entity::delete_many().filter(held)).await?;
         }
+        Ok(())
+    }
+
+    pub(super) async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
         if self.events.is_empty() {
             return Ok(());
         }

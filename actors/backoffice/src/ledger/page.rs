@@ -2,6 +2,7 @@
 
 use chrono::Timelike;
 use domain::word::word_of;
+use messages::codec::stored::compress;
 use messages::codec::to_body;
 use messages::v1::document::ReceiptParked;
 use messages::v1::receipt::Receipt;
@@ -12,6 +13,7 @@ use sea_orm::{DatabaseTransaction, DbErr, Value};
 use super::marks::Marks;
 use super::parked::Parked;
 use super::returned::Returned;
+use super::tills::Tills;
 use crate::totals::Totals;
 use crate::voids::{self, VOIDED_LINE};
 
@@ -26,7 +28,7 @@ pub(super) struct Page {
 }
 
 impl Page {
-    pub(super) fn closed(&mut self, receipt: Receipt, body: Vec<u8>) {
+    pub(super) fn closed(&mut self, receipt: Receipt, body: &[u8]) {
         self.row(&receipt, word_of(&receipt.kind), body);
         self.totals.add(&receipt);
         self.marks.closed(&receipt);
@@ -34,18 +36,18 @@ impl Page {
     }
 
     pub(super) fn cancelled(&mut self, receipt: &Receipt) {
-        self.row(receipt, "cancelled", to_body(receipt));
+        self.row(receipt, "cancelled", &to_body(receipt));
         self.marks.ended(receipt);
     }
 
     pub(super) fn parked(&mut self, parked: &ReceiptParked) {
         let body = to_body(&parked.receipt);
-        self.row(&parked.receipt, "parked", body.clone());
+        self.row(&parked.receipt, "parked", &body);
         self.marks.ended(&parked.receipt);
         self.parked.add(parked, body);
     }
 
-    fn row(&mut self, receipt: &Receipt, kind: &str, body: Vec<u8>) {
+    fn row(&mut self, receipt: &Receipt, kind: &str, body: &[u8]) {
         voids::add_rows(&mut self.voids, receipt, kind);
         let fiscal = receipt.fiscal.as_ref();
         self.rows.extend([
@@ -58,18 +60,20 @@ impl Page {
             kind.into(),
             receipt.total.minor().into(),
             receipt.at.timestamp_millis().into(),
-            body.into(),
+            compress(body).into(),
             i64::from(receipt.shift).into(),
             fiscal.map(|fiscal| fiscal.device.clone()).into(),
             fiscal.map(|fiscal| i64::from(fiscal.number)).into(),
         ]);
     }
 
-    pub(super) async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+    pub(super) async fn write(self, transaction: &DatabaseTransaction, tills: Tills) -> Result<(), DbErr> {
         let mut writes = Writes::new(transaction);
         bulk::add(&mut writes, &RECEIPT, self.rows).await?;
         bulk::add(&mut writes, &VOIDED_LINE, self.voids).await?;
         self.totals.write(&mut writes).await?;
+        self.marks.release_claims(&mut writes).await?;
+        tills.write(&mut writes).await?;
         writes.flush().await?;
         self.returned.write(transaction).await?;
         self.marks.write(transaction).await?;

@@ -9,7 +9,6 @@ mod fiscal;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use domain::receipt::ReceiptKind;
-use messages::codec::from_body;
 use messages::v1::receipt::Receipt;
 use migrations::bulk::{self, Shape, VARIABLES_MAX};
 use migrations::entity::returned_line;
@@ -150,7 +149,7 @@ async fn load(transaction: &DatabaseTransaction, uids: Vec<Uuid>) -> Result<Hash
     for some in uids.chunks(VARIABLES_MAX) {
         let found = crate::find_receipt::rows(transaction, some).await?;
         for row in found.into_iter().filter(|row| crate::find_receipt::is_closed(&row.kind)) {
-            match from_body::<Receipt>(&row.body) {
+            match Receipt::from_stored(&row.body) {
                 Ok(receipt) => {
                     receipts.insert(row.uid, receipt);
                 }

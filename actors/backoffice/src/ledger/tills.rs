@@ -8,6 +8,7 @@ use messages::v1::document::{ShiftClosed, ShiftOpened};
 use messages::v1::receipt::Receipt;
 use migrations::bulk::{self, Shape};
 use migrations::entity::till_state::{Column, Entity, Model};
+use migrations::writes::Writes;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 
 use super::page::whole;
@@ -88,7 +89,7 @@ impl Tills {
         }
     }
 
-    pub(super) async fn write(mut self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+    pub(super) async fn write(mut self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
         let mut rows: Vec<Value> = Vec::new();
         for key in self.changed {
             let Some(row) = self.states.remove(&key) else { continue };
@@ -97,7 +98,7 @@ impl Tills {
             rows.extend([last_sequence, last_receipt_ms, last_total, shift].map(Value::from));
             rows.extend([shift_open.into(), operator.into()]);
         }
-        bulk::write(transaction, &TILL_STATE, rows).await
+        bulk::add(writes, &TILL_STATE, rows).await
     }
 }
 

@@ -4,7 +4,6 @@
 mod sums;
 
 use futures_util::future::BoxFuture;
-use messages::codec::from_body;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use migrations::entity::receipt::{Column as ReceiptColumn, Entity, Model};
@@ -94,7 +93,7 @@ async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i6
             last = Some(row.sequence);
             receipts += 1;
             let mut wrong = |text| findings.push(Finding { number: row.sequence.to_string(), text });
-            match from_body::<Receipt>(&row.body) {
+            match Receipt::from_stored(&row.body) {
                 Ok(receipt) => {
                     sums.add(&row.kind, &receipt);
                     if let Err(text) = judge(&row, &receipt) {

@@ -6,6 +6,7 @@ use chrono::{DateTime, FixedOffset};
 use domain::rights::Right;
 use link::datasets::read::by_keys;
 use messages::codec::from_body;
+use messages::codec::stored::from_stored;
 use messages::v1::catalogue::{OPERATORS, Operator};
 use messages::v1::receipt::{Approved, Receipt};
 use migrations::entity::receipt::{Column as ReceiptColumn, Entity as ReceiptEntity, Model};
@@ -82,7 +83,7 @@ pub(super) fn not_too_many<T>(rows: Vec<T>, rows_max: usize) -> Result<Vec<T>, R
 }
 
 pub(super) fn read<T: DeserializeOwned>(what: impl FnOnce() -> String, body: &[u8]) -> Result<T, ReportError> {
-    from_body(body).map_err(|error| ReportError::Unreadable { what: what(), reason: error.to_string() })
+    from_stored(body).map_err(|error| ReportError::Unreadable { what: what(), reason: error.to_string() })
 }
 
 /// Decode a body stored with a shift.

@@ -6,7 +6,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 
 use bytes::Bytes;
-use messages::codec::{BodyError, from_body, to_body};
+use messages::codec::{BodyError, decode, from_body, to_body};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -60,7 +60,7 @@ pub(crate) fn pack(edits: &[Edit]) -> io::Result<Vec<u8>> {
 }
 
 pub(crate) fn unpack(packed: &[u8]) -> io::Result<Vec<Edit>> {
-    rmp_serde::from_slice(&zstd::decode_all(packed)?).map_err(io::Error::other)
+    decode(&zstd::decode_all(packed)?).map_err(io::Error::other)
 }
 
 /// The fields that either of two JSON objects has.

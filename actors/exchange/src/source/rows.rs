@@ -9,6 +9,7 @@ use domain::money::Money;
 use messages::codec::from_body;
 use messages::v1::document::ShiftTotals;
 use messages::v1::document::{CashKind, CashMoved, Document, ReceiptCancelled, ShiftClosed, ShiftOpened};
+use messages::v1::receipt::Receipt;
 use migrations::entity::{cash_movement, receipt, shift};
 use migrations::sql;
 use runtime::clock::WallTime;
@@ -87,12 +88,12 @@ pub(super) async fn sale(reader: &DatabaseConnection, document: &Document) -> an
     let uid = if let Document::ReceiptClosed(receipt) = document { receipt.of } else { None };
     let Some(uid) = uid else { return Ok(None) };
     let found = receipt::Entity::find_by_id(uid.0).one(reader).await?;
-    found.map(|row| Ok(Sale::of(&from_body(&row.body)?))).transpose()
+    found.map(|row| Ok(Sale::of(&Receipt::from_stored(&row.body)?))).transpose()
 }
 
 fn receipt(row: &QueryResult) -> anyhow::Result<Row> {
     let row = receipt::Model::from_query_result(row, "")?;
-    let receipt = from_body(&row.body).with_context(|| format!("receipt {}", row.sequence))?;
+    let receipt = Receipt::from_stored(&row.body).with_context(|| format!("receipt {}", row.sequence))?;
     let document = match row.kind.as_str() {
         "parked" => None,
         "cancelled" => Some(Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt }))),

@@ -1,7 +1,7 @@
 //! Datasets stored in wire format in the node's own tables, from which the head office serves its stores and a store
 //! its tills.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -52,6 +52,10 @@ struct Known {
 impl TableDatasets {
     pub fn new(database: Database) -> TableDatasets {
         TableDatasets { database, shared: Arc::default() }
+    }
+
+    pub(crate) async fn versions(&self, datasets: &[&'static str]) -> Result<BTreeMap<&'static str, u64>, DbErr> {
+        super::versions(&self.database.reader, datasets).await
     }
 
     async fn version_of(&self, dataset: &str) -> Result<u64, DbErr> {

@@ -20,10 +20,7 @@ pub(crate) struct Heads {
 pub(super) async fn read(source: &TableDatasets, datasets: &[&'static str]) -> Result<Heads, DbErr> {
     // Read this before the versions, so that a concurrent repair is noticed next time.
     let generation = source.generation();
-    let mut versions = BTreeMap::new();
-    for dataset in datasets {
-        versions.insert(*dataset, source.head(dataset).await?);
-    }
+    let versions = source.versions(datasets).await?;
     Ok(Heads { versions, generation })
 }
 

@@ -236,6 +236,11 @@ pub struct ReturnedLine {
 }
 
 impl Receipt {
+    /// Reads the column `body` of a table `receipt`, compressed or not.
+    pub fn from_stored(stored: &[u8]) -> Result<Receipt, codec::BodyError> {
+        codec::stored::from_stored(stored)
+    }
+
     /// The number by which any till finds the receipt: "S1/2-117".
     pub fn full_number(&self) -> String {
         format!("{}/{}-{}", self.store, self.till, self.sequence)

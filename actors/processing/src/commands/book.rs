@@ -57,7 +57,7 @@ pub(super) async fn snapshot(at: &Office) -> anyhow::Result<DatabaseStore> {
         .test_before_acquire(false)
         .sqlx_logging(false);
     let open = async {
-        let database = sea_orm::Database::connect(options).await?;
+        let database = migrations::database::connect(options).await?;
         // The first read of a transaction determines what all later ones see.
         database.execute_unprepared(first).await?;
         database.execute_unprepared("SELECT count(*) FROM account_block").await?;

@@ -13,7 +13,6 @@ use migrations::database::Database;
 use migrations::entity::{account_block, account_page, account_row, account_run, account_run_page};
 use migrations::lease::{Fence, FenceError};
 use sea_orm::sea_query::{Expr, Func, OnConflict};
-use sea_orm::sqlx::{self, ConnectOptions, Connection};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder,
     QuerySelect, RuntimeErr,
@@ -24,8 +23,6 @@ use super::block::{decode_rows, encode_rows};
 use super::run::{RunHead, RunPage};
 use super::{Block, Head, Loading, Page, READ_BYTES_MAX, Row, SavedPage, Store, StoreError};
 
-/// Page size of a new SQLite file. A block can be a 1 MB row, which would span 256 pages at the default 4 KiB.
-const PAGE_BYTES: u32 = 16 * 1024;
 /// Batch sizes. The largest binds 2,048 values in four columns; SQLite allows 32,766 and PostgreSQL 65,535.
 const ROWS_A_STATEMENT: [usize; 4] = [512, 64, 8, 1];
 /// Blocks that loading asks for at once.
@@ -56,9 +53,6 @@ impl DatabaseStore {
 
     /// Open or create the SQLite file.
     pub async fn open_sqlite(file: &Path) -> Result<DatabaseStore, StoreError> {
-        if !file.exists() {
-            make_file(file).await.map_err(|error| DbErr::Conn(RuntimeErr::SqlxError(error.into())))?;
-        }
         let database = Database::open_sqlite::<AccountsMigrator>(file).await?;
         Ok(DatabaseStore::new(database))
     }
@@ -140,17 +134,6 @@ impl DatabaseStore {
         });
         Ok(within.take_while(|sum| *sum <= READ_BYTES_MAX).count().max(1))
     }
-}
-
-/// A new file's page size can be chosen only before anything is in it.
-async fn make_file(file: &Path) -> Result<(), sqlx::Error> {
-    let options = sqlx::sqlite::SqliteConnectOptions::new()
-        .filename(file)
-        .create_if_missing(true)
-        .page_size(PAGE_BYTES)
-        .journal_mode(sqlx::sqlite::SqliteJournalMode::Wal)
-        .disable_statement_logging();
-    options.connect().await?.close().await
 }
 
 /// Split into batches of the sizes in [`ROWS_A_STATEMENT`].

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use chrono::TimeDelta;
 use messages::v1::till::{Answer, Ask, TillCommand, TillError};
 use messages::v1::view::TillMode;
+use migrations::{NodeSchema, TillMigrator};
 use runtime::clock::Clock;
 use runtime::disk::{Disk, Space};
 use sea_orm::ConnectionTrait;
@@ -96,9 +97,9 @@ fn a_database_that_rolled_back_by_itself_stores_again() {
 fn damage(shop: &Shop, pages: &[i64]) {
     let mut file = std::fs::File::options().write(true).open(shop.files.path().join("till.db")).expect("the file");
     for page in pages {
-        let at = u64::try_from((page - 1) * 4096).expect("a place");
+        let at = u64::try_from((page - 1) * i64::from(TillMigrator::PAGE_BYTES)).expect("a place");
         file.seek(SeekFrom::Start(at)).expect("there");
-        file.write_all(&[0xAB; 4096]).expect("written");
+        file.write_all(&[0xAB; TillMigrator::PAGE_BYTES as usize]).expect("written");
     }
     file.sync_all().expect("on disk");
 }

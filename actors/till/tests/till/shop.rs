@@ -357,6 +357,7 @@ impl Counter {
             .map(|row| {
                 let type_id: i64 = row.try_get("", "type_id").expect("a type");
                 let body: Vec<u8> = row.try_get("", "body").expect("a body");
+                let body = messages::codec::stored::decompress(&body).expect("it is whole");
                 Document::from_body(u32::try_from(type_id).expect("a type"), &body).expect("a document")
             })
             .collect()
