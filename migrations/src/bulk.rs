@@ -41,6 +41,11 @@ impl Shape {
         Shape { table, key, new: &[], add, replace: &[] }
     }
 
+    /// The number of values in a row.
+    pub fn width(&self) -> usize {
+        self.key.len() + self.new.len() + self.add.len() + self.replace.len()
+    }
+
     fn columns(&self) -> Vec<&'static str> {
         [self.key, self.new, self.add, self.replace].concat()
     }
@@ -86,7 +91,7 @@ pub async fn write(transaction: &DatabaseTransaction, shape: &Shape, values: Vec
 
 /// Like [`write`], as part of a batch of writes.
 pub async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
-    let width = shape.columns().len();
+    let width = shape.width();
     let backend = writes.transaction().get_database_backend();
     if backend == DbBackend::Postgres {
         return if values.is_empty() { Ok(()) } else { writes.add(by_columns(shape, values)?).await };
@@ -107,6 +112,7 @@ pub async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> 
 /// Rows are padded to one of a few counts. A batch then has a text that SQLite has compiled before, though no two
 /// receipts have the same number of lines.
 fn by_rows(shape: &Shape, mut values: Vec<Value>, width: usize) -> Statement {
+    dates_as_text(&mut values);
     let count = values.len() / width;
     let padded = PADDED_ROWS.into_iter().find(|padded| *padded >= count).unwrap_or(count);
     let mut rows = String::new();
@@ -119,8 +125,21 @@ fn by_rows(shape: &Shape, mut values: Vec<Value>, width: usize) -> Statement {
     Statement::from_sql_and_values(DbBackend::Sqlite, shape.sql(&rows), values)
 }
 
+/// SQLite keeps a date as text. The driver is slow to format one, and most rows have the date of the row before.
+fn dates_as_text(values: &mut [Value]) {
+    let mut last_date = None;
+    let mut text = String::new();
+    for value in values {
+        let Value::ChronoDate(Some(date)) = *value else { continue };
+        if last_date.replace(date) != Some(date) {
+            text = date.to_string();
+        }
+        *value = text.as_str().into();
+    }
+}
+
 fn by_columns(shape: &Shape, values: Vec<Value>) -> Result<Statement, DbErr> {
-    let width = shape.columns().len();
+    let width = shape.width();
     let mut columns: Vec<Vec<Value>> = (0..width).map(|_| Vec::with_capacity(values.len() / width)).collect();
     for (place, value) in values.into_iter().enumerate() {
         columns[place % width].push(value);

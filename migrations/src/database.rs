@@ -139,6 +139,8 @@ impl Database {
                 keep_copy(&writer, file).await;
             }
             upgrade::<M>(&writer, None).await?;
+            // The cache now holds a page of every table, and most are not needed again.
+            writer.execute_unprepared("PRAGMA shrink_memory").await?;
         }
         let reader = connect_file::<M>(file, M::READERS).await?;
         Ok(Database { writer, reader })

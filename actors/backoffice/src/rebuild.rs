@@ -184,7 +184,9 @@ async fn compare(
         let sums = sums(row.lines, row.sales, row.returns, row.vat);
         ((key(row.business_day), row.code), nameless(row.quantity, sums))
     });
-    let items = totals.items.iter().map(|(key, item)| (key.clone(), nameless(item.quantity, item.sums)));
+    let items = totals.items.iter().flat_map(|(day, items)| {
+        items.iter().map(|(code, item)| ((day.clone(), code.clone()), nameless(item.quantity, item.sums)))
+    });
     differ("sales_item", stored.collect(), &items.collect(), rebuilt);
 
     let rows = sales_tender::Entity::find().filter(theirs()).all(transaction).await?.into_iter();

@@ -67,7 +67,7 @@ pub(crate) struct Totals {
     pub(crate) stores: BTreeMap<Day, Sums>,
     pub(crate) cashiers: BTreeMap<(Day, String), CashierSums>,
     pub(crate) hours: BTreeMap<(Day, i64, i64), Sums>,
-    pub(crate) items: BTreeMap<(Day, String), ItemSums>,
+    pub(crate) items: BTreeMap<Day, BTreeMap<String, ItemSums>>,
     pub(crate) tenders: BTreeMap<(Day, String), Sums>,
     pub(crate) rates: BTreeMap<(Day, i64), Sums>,
     pub(crate) taxes: BTreeMap<TaxKey, TaxSums>,
@@ -106,9 +106,10 @@ impl Totals {
             ReceiptKind::Return => {}
         }
 
+        let items = self.items.entry(day.clone()).or_default();
         let mut turnover: BTreeMap<i64, (i64, i64)> = BTreeMap::new();
         for line in receipt.lines.iter().filter(|line| !line.voided) {
-            let item = self.items.entry((day.clone(), line.code.0.clone())).or_default();
+            let item = items.entry(line.code.0.clone()).or_default();
             item.name.clone_from(&line.name);
             item.quantity += match kind {
                 ReceiptKind::Sale => line.quantity.thousandths(),
@@ -187,11 +188,14 @@ impl Totals {
         bulk::add(writes, &SALES_HOUR, rows).await?;
 
         let mut rows: Vec<Value> = Vec::new();
-        for (((day, store), code), item) in self.items {
-            rows.extend([day.into(), store.into(), code.into()]);
-            let sums = item.sums;
-            rows.extend([sums.receipts, item.quantity, sums.sales, sums.returns, sums.vat].map(Value::from));
-            rows.push(item.name.into());
+        for ((day, store), items) in self.items {
+            rows.reserve(items.len() * SALES_ITEM.width());
+            for (code, item) in items {
+                rows.extend([day.into(), store.as_str().into(), code.into()]);
+                let sums = item.sums;
+                rows.extend([sums.receipts, item.quantity, sums.sales, sums.returns, sums.vat].map(Value::from));
+                rows.push(item.name.into());
+            }
         }
         bulk::add(writes, &SALES_ITEM, rows).await?;
 

@@ -78,11 +78,11 @@ impl<'de> Deserializer<'de> for &mut Reader<'de> {
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         name: &str,
-        fields: &[&str],
+        fields: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, DecodeError> {
         // The visitor of a struct reads all keys, so none is left over.
-        visitor.visit_map(&mut self.fields(name, fields.len())?)
+        visitor.visit_map(&mut self.fields(name, fields)?)
     }
 
     fn deserialize_enum<V: Visitor<'de>>(self, name: &str, _: &[&str], visitor: V) -> Result<V::Value, DecodeError> {

@@ -90,12 +90,14 @@ pub(crate) struct Reader<'de> {
     rest: &'de [u8],
     /// The next token is this number, which has no marker in the input. See [`Layout`].
     implied: Option<u32>,
+    /// The next identifier is probably one of these, and most likely the first.
+    expected_names: &'static [&'static str],
     depth: u32,
 }
 
 impl<'de> Reader<'de> {
     pub(crate) fn new(bytes: &'de [u8]) -> Reader<'de> {
-        Reader { rest: bytes, implied: None, depth: 0 }
+        Reader { rest: bytes, implied: None, expected_names: &[], depth: 0 }
     }
 
     pub(crate) fn token(&mut self) -> Result<Token<'de>, DecodeError> {
@@ -176,6 +178,14 @@ impl<'de> Reader<'de> {
     }
 
     pub(crate) fn identifier(&mut self) -> Result<Identifier<'de>, DecodeError> {
+        // Names are most of a body. Comparing with a known one is quicker than checking that it is UTF-8.
+        if let Some(Marker::FixStr(length)) = self.peek()
+            && let Some((found, rest)) = self.rest[1..].split_at_checked(length.into())
+            && let Some(name) = self.expected_names.iter().find(|name| name.as_bytes() == found)
+        {
+            self.rest = rest;
+            return Ok(Identifier::Name(name));
+        }
         match self.token()? {
             Token::Text(name) => Ok(Identifier::Name(name)),
             Token::Bytes(name) => Ok(Identifier::Name(text_of(name)?)),
@@ -211,11 +221,15 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Begins a struct that has at most `field_count` fields.
-    pub(crate) fn fields(&mut self, name: &str, field_count: usize) -> Result<Collection<'_, 'de>, DecodeError> {
+    /// Begins a struct with these fields.
+    pub(crate) fn fields(
+        &mut self,
+        name: &str,
+        fields: &'static [&'static str],
+    ) -> Result<Collection<'_, 'de>, DecodeError> {
         match self.token()? {
-            Token::Map(length) => self.enter(length, Layout::Plain),
-            Token::Array(length) if length as usize <= field_count => self.enter(length, Layout::Positional),
+            Token::Map(length) => self.enter(length, Layout::Named(fields)),
+            Token::Array(length) if length as usize <= fields.len() => self.enter(length, Layout::Positional),
             other => Err(other.mismatch(&name)),
         }
     }
@@ -283,6 +297,8 @@ fn text_of(bytes: &[u8]) -> Result<&str, DecodeError> {
 #[derive(Clone, Copy)]
 pub(crate) enum Layout {
     Plain,
+    /// A map has these keys, usually in this order.
+    Named(&'static [&'static str]),
     /// An array is presented as a map from positions to values.
     Positional,
     /// A binary string is presented as an array of numbers.
@@ -303,11 +319,12 @@ impl Collection<'_, '_> {
         if self.taken == self.length {
             return false;
         }
-        self.reader.implied = match self.layout {
-            Layout::Plain => None,
-            Layout::Positional => Some(self.taken),
-            Layout::Binary => self.reader.rest.split_off_first().map(|byte| u32::from(*byte)),
-        };
+        match self.layout {
+            Layout::Plain => {}
+            Layout::Named(fields) => self.reader.expected_names = fields.get(self.taken as usize..).unwrap_or_default(),
+            Layout::Positional => self.reader.implied = Some(self.taken),
+            Layout::Binary => self.reader.implied = self.reader.rest.split_off_first().map(|byte| u32::from(*byte)),
+        }
         self.taken += 1;
         true
     }

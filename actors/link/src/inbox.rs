@@ -8,6 +8,7 @@
 pub(crate) mod incarnations;
 pub mod parked;
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -132,7 +133,11 @@ pub async fn take_under(
         let (heads, known) = follow_origins(&transaction, &peer.name, &documents, Start::AtTheHead).await?;
         let barred = parked::tills_with_parked(&transaction, heads.keys()).await?;
         let (clear, aside) = part(&documents, &known, &barred, &refused);
-        let offered: Vec<Received> = clear.iter().map(|index| documents[*index].clone()).collect();
+        let offered: Cow<[Received]> = if clear.len() == documents.len() {
+            Cow::Borrowed(&documents)
+        } else {
+            clear.iter().map(|index| documents[*index].clone()).collect()
+        };
         let outcomes = if offered.is_empty() { Vec::new() } else { apply.apply(&transaction, peer, &offered).await? };
         if outcomes.len() != offered.len() {
             let (got, wanted) = (outcomes.len(), offered.len());
