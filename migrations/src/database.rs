@@ -121,7 +121,7 @@ impl Database {
 
     /// Fails, saying what to do, if the schema is that of an earlier version.
     pub async fn require_upgraded<M: NodeSchema>(pool: &DatabaseConnection) -> Result<(), DbErr> {
-        let pending = M::get_pending_migrations_read_only(pool).await?.len();
+        let pending = pending_steps::<M>(pool).await?;
         if (1..M::migrations().len()).contains(&pending) {
             let what = "it is from an earlier version: start its node once with this version, which upgrades it";
             return Err(DbErr::Custom(what.to_owned()));
@@ -133,7 +133,7 @@ impl Database {
     pub async fn open_sqlite<M: NodeSchema>(file: &Path) -> Result<Database, DbErr> {
         let writer = connect_file::<M>(file, WRITER).await?;
         // An upgrade takes the write lock. Commands that look into the file of a running node must not wait for it.
-        let pending = M::get_pending_migrations_read_only(&writer).await?.len();
+        let pending = pending_steps::<M>(&writer).await?;
         if pending > 0 {
             if pending < M::migrations().len() {
                 keep_copy(&writer, file).await;
@@ -195,6 +195,21 @@ impl Database {
 pub fn connect(options: ConnectOptions) -> BoxFuture<'static, Result<DatabaseConnection, DbErr>> {
     sqlite_options::apply();
     Box::pin(sea_orm::Database::connect(options))
+}
+
+async fn pending_steps<M: NodeSchema>(pool: &DatabaseConnection) -> Result<usize, DbErr> {
+    Ok(M::get_pending_migrations_read_only(pool).await.map_err(explain_unknown_step)?.len())
+}
+
+/// The library reports a step of a later version as a missing file.
+fn explain_unknown_step(error: DbErr) -> DbErr {
+    let advice = "it is from a later version: install that version, or see \"Upgrade and go back\" in OPERATIONS.md";
+    match error {
+        DbErr::Custom(text) if text.contains("has been applied but its file is missing") => {
+            DbErr::Custom(advice.to_owned())
+        }
+        other => other,
+    }
 }
 
 async fn begin(writer: &DatabaseConnection) -> Result<DatabaseTransaction, DbErr> {
@@ -306,6 +321,6 @@ async fn upgrade<M: NodeSchema>(pool: &DatabaseConnection, fence: Option<&lease:
     if let Some(fence) = fence {
         fence.check(&transaction).await.map_err(|error| DbErr::Custom(error.to_string()))?;
     }
-    M::up(&transaction, None).await?;
+    M::up(&transaction, None).await.map_err(explain_unknown_step)?;
     transaction.commit().await
 }

@@ -150,3 +150,12 @@ async fn an_upgrade_keeps_the_rows_of_a_table_that_new_databases_lay_out_otherwi
     let database = Database::open_sqlite::<migrations::TillMigrator>(&file).await.unwrap();
     assert_eq!(migrations::rows::<i64>(&database.reader, "SELECT seq FROM journal", []).await.unwrap(), [7]);
 }
+
+#[tokio::test]
+async fn a_database_of_a_later_version_is_refused_in_plain_words() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("accounts.sqlite");
+    Database::open_sqlite::<AccountsMigrator>(&file).await.unwrap().close().await.unwrap();
+    let error = Database::open_sqlite::<FirstAccounts>(&file).await.unwrap_err();
+    assert!(error.to_string().contains("it is from a later version"), "{error}");
+}

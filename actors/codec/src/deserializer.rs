@@ -174,6 +174,6 @@ impl<'de> VariantAccess<'de> for &mut Collection<'_, 'de> {
         visitor: V,
     ) -> Result<V::Value, DecodeError> {
         self.expect_value()?;
-        self.reader.deserialize_struct("the fields of a variant", fields, visitor)
+        self.reader.deserialize_struct("variant", fields, visitor)
     }
 }

@@ -3,7 +3,6 @@
 //! Must never: know a type of the shop.
 
 mod deserializer;
-mod dictionary;
 mod reader;
 pub mod stored;
 

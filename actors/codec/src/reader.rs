@@ -230,7 +230,7 @@ impl<'de> Reader<'de> {
         match self.token()? {
             Token::Map(length) => self.enter(length, Layout::Named(fields)),
             Token::Array(length) if length as usize <= fields.len() => self.enter(length, Layout::Positional),
-            other => Err(other.mismatch(&name)),
+            other => Err(other.mismatch(&format!("struct {name}").as_str())),
         }
     }
 

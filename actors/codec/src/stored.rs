@@ -12,7 +12,12 @@ use zstd::bulk::{Compressor, Decompressor};
 use zstd::zstd_safe::get_frame_content_size;
 
 use crate::BodyError;
-pub use crate::dictionary::DICTIONARY;
+
+/// Journal entries and a receipt in MessagePack. A receipt compresses a third smaller with them than alone.
+///
+/// Stored rows refer to these bytes by position, so not one may ever change. A better dictionary gets the next number
+/// in [`HEADER`], and this one stays for reading.
+pub const DICTIONARY: &[u8] = include_bytes!("../bodies.dict");
 
 /// No MessagePack value begins with the first byte. The second is the number of the dictionary.
 pub const HEADER: [u8; 2] = [0xc1, 1];
@@ -23,10 +28,17 @@ const PLAIN_BYTES_MAX: u64 = 32 << 20;
 
 // Making one of these takes longer than using it on a receipt.
 thread_local! {
-    static COMPRESSOR: RefCell<Compressor<'static>> =
-        RefCell::new(Compressor::with_dictionary(ZSTD_LEVEL, DICTIONARY).expect("zstd takes any bytes as a dictionary"));
+    static COMPRESSOR: RefCell<Compressor<'static>> = RefCell::new(compressor());
     static DECOMPRESSOR: RefCell<Decompressor<'static>> =
         RefCell::new(Decompressor::with_dictionary(DICTIONARY).expect("zstd takes any bytes as a dictionary"));
+}
+
+fn compressor() -> Compressor<'static> {
+    let mut compressor =
+        Compressor::with_dictionary(ZSTD_LEVEL, DICTIONARY).expect("zstd takes any bytes as a dictionary");
+    // Without it, a flipped bit often decompresses into another valid receipt.
+    compressor.include_checksum(true).expect("zstd has this option");
+    compressor
 }
 
 /// Returns the bytes to store for `body`.

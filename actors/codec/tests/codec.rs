@@ -43,7 +43,7 @@ fn a_wrong_body_names_its_fault() {
     let fault = |body: &[u8]| decode::<Row>(body).expect_err("it is refused").to_string();
     assert_eq!(fault(b"\x81\xa3key\xdd\xff\xff\xff\xff"), "it ends in the middle of a value");
     assert_eq!(fault(b"\x80"), "missing field `key`");
-    assert_eq!(fault(b"\x93\x90\x01\x02"), "invalid type: sequence, expected Row");
+    assert_eq!(fault(b"\x93\x90\x01\x02"), "invalid type: sequence, expected struct Row");
     assert_eq!(fault(b"\x92\x90\xff"), "invalid value: integer `-1`, expected u32");
     assert_eq!(fault(&compress(b"\x91\x90")), "it has a byte that MessagePack does not use");
     let too_long = decode::<[u8; 1]>(b"\x93\x01\x02\x03").expect_err("it is refused");
@@ -76,4 +76,15 @@ fn a_damaged_frame_is_an_error() {
     }
     let claims_a_terabyte = [&HEADER[..], b"\x28\xb5\x2f\xfd\xe0", &(1_u64 << 40).to_le_bytes()].concat();
     assert!(decompress(&claims_a_terabyte).is_err());
+}
+
+#[test]
+fn no_flipped_bit_gives_another_receipt() {
+    let receipt = json!({ "lines": [{ "name": "Молоко", "amount": 8_990 }, { "name": "Bread", "amount": 4_550 }] });
+    let stored = compress(&to_body(&receipt));
+    for bit in HEADER.len() * 8..stored.len() * 8 {
+        let mut damaged = stored.clone();
+        damaged[bit / 8] ^= 1 << (bit % 8);
+        assert!(from_stored::<Value>(&damaged).ok().is_none_or(|read| read == receipt), "bit {bit}");
+    }
 }
