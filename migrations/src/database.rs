@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use futures_util::future::BoxFuture;
 use sea_orm::sqlx::Connection;
 use sea_orm::{
-    ConnectOptions, ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbErr, SqliteTransactionMode, Statement,
-    TransactionOptions, TransactionTrait,
+    ConnectOptions, ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend, DbErr, IsolationLevel,
+    SqliteTransactionMode, Statement, TransactionOptions, TransactionTrait,
 };
 
 use crate::{NodeSchema, backup, lease, sqlite_options};
@@ -215,7 +215,34 @@ fn explain_unknown_step(error: DbErr) -> DbErr {
 async fn begin(writer: &DatabaseConnection) -> Result<DatabaseTransaction, DbErr> {
     let options =
         TransactionOptions { sqlite_transaction_mode: Some(SqliteTransactionMode::Immediate), ..Default::default() };
-    writer.begin_with_options(options).await
+    begin_with(writer, options).await
+}
+
+/// Begins a transaction that takes no lock before it needs one.
+pub async fn begin_deferred(pool: &DatabaseConnection) -> Result<DatabaseTransaction, DbErr> {
+    begin_with(pool, TransactionOptions::default()).await
+}
+
+/// Begins a transaction whose reads all see one moment.
+pub async fn snapshot(reader: &DatabaseConnection) -> Result<DatabaseTransaction, DbErr> {
+    // A transaction of SQLite always does.
+    let isolation_level =
+        (reader.get_database_backend() == DbBackend::Postgres).then_some(IsolationLevel::RepeatableRead);
+    begin_with(reader, TransactionOptions { isolation_level, ..Default::default() }).await
+}
+
+/// If its caller stops waiting for BEGIN, the PostgreSQL driver puts the connection back with the transaction open, and
+/// later writes on it are never committed. A task of its own gets the answer in any case, and then rolls back.
+fn begin_with(
+    pool: &DatabaseConnection,
+    options: TransactionOptions,
+) -> BoxFuture<'_, Result<DatabaseTransaction, DbErr>> {
+    if pool.get_database_backend() != DbBackend::Postgres {
+        return pool.begin_with_options(options);
+    }
+    let pool = pool.clone();
+    let task = tokio::spawn(async move { pool.begin_with_options(options).await });
+    Box::pin(async move { task.await.map_err(|error| DbErr::Custom(error.to_string()))? })
 }
 
 async fn connect_file<M: NodeSchema>(file: &Path, pool: PoolSize) -> Result<DatabaseConnection, DbErr> {

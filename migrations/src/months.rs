@@ -10,7 +10,9 @@
 use std::collections::BTreeSet;
 
 use chrono::{Datelike, Days, Months, NaiveDate};
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, DbErr, Statement, TransactionTrait, TryGetable};
+use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, DbErr, Statement, TryGetable};
+
+use crate::database::begin_deferred;
 
 /// Months before and after the current one. Documents that a store resends are at most 35 days old.
 const BEHIND: u32 = 2;
@@ -112,7 +114,7 @@ pub async fn keep_around(database: &DatabaseConnection, today: NaiveDate) -> Res
 
 async fn make(database: &DatabaseConnection, table: &Table, month: NaiveDate) -> Result<bool, DbErr> {
     let name = table.name;
-    let transaction = database.begin().await?;
+    let transaction = begin_deferred(database).await?;
     // One process at a time, and in the order in which writers lock.
     run(&transaction, &[LOCK_WITHIN.to_owned(), format!("LOCK TABLE ONLY {name} IN ACCESS EXCLUSIVE MODE")]).await?;
     if is_there(&transaction, table, month).await? {

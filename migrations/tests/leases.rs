@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use migrations::database::{Database, Location};
 use migrations::lease::{self, Fence, FenceError};
-use migrations::{ServerMigrator, scratch};
+use migrations::{ServerMigrator, node_settings, scratch};
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement};
 
 const LONG: Duration = Duration::from_secs(60);
@@ -180,4 +180,27 @@ fn an_address_is_shown_without_its_password() {
     );
     assert_eq!(at("postgresql:///chain").unwrap(), "postgres:///chain");
     assert!(at("mysql://10.0.0.2/chain").is_err());
+}
+
+#[tokio::test]
+async fn a_caller_that_stops_waiting_for_a_transaction_leaves_none_open() {
+    let folder = tempfile::tempdir().unwrap();
+    let location = scratch::location(folder.path(), "abandoned.sqlite").await;
+    let witness = Database::open::<ServerMigrator>(&location).await.unwrap();
+    let database = match &location {
+        Location::Postgres(url) => Database::open_postgres::<ServerMigrator>(url, 1).await.unwrap(),
+        Location::File(_) => witness.clone(),
+    };
+    for polls in 1..=6_u32 {
+        let mut beginning = Box::pin(database.begin());
+        for _ in 0..polls {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+            if futures_util::poll!(&mut beginning).is_ready() {
+                break;
+            }
+        }
+        drop(beginning);
+        node_settings::write(&database.writer, "polls", &polls).await.unwrap();
+        assert_eq!(node_settings::read::<u32>(&witness.reader, "polls").await.unwrap(), polls);
+    }
 }

@@ -13,7 +13,8 @@ use std::sync::Arc;
 use anyhow::{Context, bail};
 use futures_util::future::LocalBoxFuture;
 use messages::v1::document::Document;
-use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbErr, Statement, TransactionTrait, Value};
+use migrations::database::begin_deferred;
+use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbErr, Statement, Value};
 
 use crate::batch::Batch;
 use crate::format::{Format, Kind, Options, Sink};
@@ -122,7 +123,7 @@ fn statement(database: &impl ConnectionTrait, sql: &str, values: impl IntoIterat
 
 /// One transaction. The row in `out_batches` stops a repeat even if the partner has deleted what the batch brought.
 async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &Batch) -> anyhow::Result<String> {
-    let transaction = in_time(partner, database.begin()).await?;
+    let transaction = in_time(partner, begin_deferred(database)).await?;
     let id = [vec![batch.id.to_string()]];
     if in_time(partner, insert(&transaction, "out_batches", &[("id", Type::Text)], &id)).await? == 0 {
         in_time(partner, transaction.rollback()).await?;

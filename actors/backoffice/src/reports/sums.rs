@@ -7,9 +7,7 @@ use futures_util::future::try_join_all;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::ITEMS;
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{
-    Condition, ConnectionTrait, DatabaseConnection, DbBackend, DbErr, ExprTrait, IsolationLevel, TransactionTrait,
-};
+use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, DbErr, ExprTrait};
 use serde::Deserialize;
 use web::rights::Stores;
 
@@ -144,10 +142,9 @@ pub(crate) async fn summed_without(
     by: &str,
     is_named: bool,
 ) -> Result<BTreeMap<String, Sold>, ReportError> {
-    // Both sums must be of one moment. A transaction of SQLite always is.
-    let isolation = (database.get_database_backend() == DbBackend::Postgres).then_some(IsolationLevel::RepeatableRead);
-    let (snapshot, exact) =
-        (database.begin_with_config(isolation, None).await?, Arguments { may_lag: false, ..arguments.clone() });
+    // Both sums must be of one moment.
+    let snapshot = migrations::database::snapshot(database).await?;
+    let exact = Arguments { may_lag: false, ..arguments.clone() };
     let mut all = summed(&snapshot, &exact, by, is_named).await?;
     if !stores.0.is_empty() {
         for (key, Sold { counted, sales, returns, vat, .. }) in

@@ -5,7 +5,8 @@ use std::io::{BufRead, BufReader, BufWriter, Read, Write};
 
 use anyhow::{bail, ensure};
 use messages::v1::exchange::Record;
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr, TransactionTrait};
+use migrations::database::begin_deferred;
+use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr};
 use sheets::cell::DateOrder;
 use uuid::Uuid;
 
@@ -131,7 +132,7 @@ pub(super) fn read(input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
 }
 
 async fn answer(database: &DatabaseConnection, id: i64, answer: Answer) -> Result<(), DbErr> {
-    let transaction = database.begin().await?;
+    let transaction = begin_deferred(database).await?;
     let sql = "UPDATE in_packages SET state = $1, result = $2, problems = $3 WHERE id = $4 AND state = 'working'";
     let state = if answer.done { "done" } else { "failed" };
     let values = [state.into(), answer.result.into(), answer.problem_count.into(), id.into()];

@@ -1,6 +1,7 @@
 //! Creates the transit tables. Partners depend on them: a new column needs an `ALTER TABLE` here.
 
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, DbErr, TransactionTrait};
+use migrations::database::begin_deferred;
+use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, DbErr};
 
 use crate::formats::mapped::fields::Records;
 use crate::formats::mapped::tables::{Table, Type};
@@ -28,7 +29,7 @@ pub(super) async fn create(database: &DatabaseConnection) -> Result<(), DbErr> {
         return Ok(());
     }
     let created = async {
-        let transaction = database.begin().await?;
+        let transaction = begin_deferred(database).await?;
         transaction.execute_unprepared(&script(database.get_database_backend())).await?;
         transaction.commit().await
     };
