@@ -15,6 +15,12 @@ use super::cafe::Cafe;
 
 pub(crate) const PASSWORD: &str = "correct horse battery";
 
+/// The new password that a page shows. A banner about an alarm may stand before it.
+pub(crate) fn shown_password(page: &str) -> &str {
+    let (_, done) = page.split_once("<p class=\"done\"").unwrap_or_else(|| panic!("nothing was done: {page}"));
+    done.split("</p>").next().and_then(|sentence| sentence.split(' ').next_back()).expect("a password")
+}
+
 pub(crate) struct Visitor {
     /// "http://host:port".
     pub(crate) at: String,

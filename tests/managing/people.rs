@@ -8,7 +8,7 @@ use serde_json::json;
 use web::rights::Role;
 
 use super::{between, json, status, user};
-use crate::catering::visitor::{PASSWORD, Visitor};
+use crate::catering::visitor::{PASSWORD, Visitor, shown_password};
 use crate::promoting::shop::Shop;
 use crate::sandbox::in_system;
 
@@ -26,6 +26,10 @@ fn nobody_gives_more_than_they_have_and_a_token_keeps_to_its_scopes() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         let (admin, own) = (shop.visitor("admin").await, user(&mut shop, "own", Role::StoreAdmin, &["S1"]).await);
+        // Every page then begins with a banner, as it does whenever the machine has some trouble.
+        shop.run(r#"{"do":"open_shift","till":2,"operator":"2","pin":"2222"}"#).await;
+        super::park_a_document(&mut shop).await;
+        super::shows(&own, "/users", "Documents are parked").await;
         let add = async |role, stores, right| {
             own.post(
                 "/users",
@@ -41,7 +45,7 @@ fn nobody_gives_more_than_they_have_and_a_token_keeps_to_its_scopes() {
             assert!(add(role, stores, right).await.is_err(), "{role} {stores}");
         }
         let added = add("store_admin", "S1", "ViewSales").await.expect("a user");
-        let password = between(&added, "role=\"status\">", "</p>").split(' ').next_back().expect("a password");
+        let password = shown_password(&added);
         let deputy = Visitor::sign_in(&own.at, "deputy", password).await.unwrap_or_else(|| panic!("{added}"));
         assert_eq!(
             [status(&deputy, "/sales").await, status(&deputy, "/stock").await, status(&deputy, "/users").await],
@@ -185,6 +189,32 @@ fn a_customers_data_is_exported_however_the_phone_was_typed_and_then_leaves_the_
             assert!(!page.contains("ЯНА") && !page.contains("7700900789"), "{path}: {page}");
         }
         assert_eq!(json(&admin, "/api/v1/reports/sales?by=store&format=json").await[0]["sales"], "89.90");
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_damaged_receipt_is_counted_and_stops_neither_a_search_nor_a_customers_export() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let admin = shop.visitor("admin").await;
+        admin.submit("/accounts", &[("do", "add"), ("name", "Regular"), ("card", "7000000001")]).await;
+        let sales = r#"{"do":"card","number":"7000000001"}
+            {"do":"sell","code":"MILK"}
+            {"do":"pay","tender":"cash","amount":"89.90"}
+            {"do":"sell","code":"BREAD"}
+            {"do":"pay","tender":"cash","amount":"45.50"}"#;
+        shop.run(sales).await;
+        let cut_off = "UPDATE receipt SET body = substr(body, 1, 40) WHERE sequence = 2";
+        assert_eq!(migrations::run(&super::office(&mut shop).writer, cut_off, []).await.unwrap(), 1);
+
+        let page = admin.page("/receipts?customer=7000000001").await;
+        assert!(page.contains("/receipts/S1/1/1") && page.contains("could not be searched: 1."), "{page}");
+        assert_eq!(status(&admin, "/receipts?format=csv").await, 409);
+        let export = json(&admin, "/api/accounts/customers/7000000001/personal-data").await;
+        let card = &export["records"][0]["cards"][0];
+        assert_eq!(card["purchases"][0]["receipt"], "S1/1-1");
+        assert_eq!(card["damaged_receipts"], 1);
         shop.close().await;
     });
 }

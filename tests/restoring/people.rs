@@ -11,6 +11,7 @@ use super::counter::Till;
 use super::history::{Action, Evidence, GiftBatch, Grant, Trial};
 use super::trade::WALLET_CARD;
 use crate::catering::cafe::until;
+use crate::catering::visitor::shown_password;
 
 impl Grant {
     pub(super) fn name(&self) -> String {
@@ -57,8 +58,7 @@ impl Trial {
             .admin(server)
             .submit("/users", &[("do", "add"), ("name", &name), ("role", "store_admin")])
             .await;
-        let done = page.split("role=\"status\">").last().and_then(|rest| rest.split("</p>").next());
-        let password = done.and_then(|text| text.split(' ').next_back()).expect("it is shown").to_owned();
+        let password = shown_password(&page).to_owned();
         self.history.expect_on(server, "/users", &name);
         self.history.granted.push(Grant::User { server, name, password });
     }

@@ -17,39 +17,54 @@ use crate::recovery::{AREA, BLOCKS, DESK, DeskChange};
 /// An export has so many for one card or phone. That is two visits a day for thirteen years.
 pub(crate) const RECEIPTS_MAX: usize = 10_000;
 
-/// Returns the purchases with this card or phone, however it was typed, newest first.
-pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result<Vec<Value>, DbErr> {
-    let mut purchases = Vec::new();
+#[derive(Default)]
+pub(crate) struct Purchases {
+    /// Newest first.
+    pub(crate) found: Vec<Value>,
+    /// Receipts of the same days and stores that cannot be read. They may be the customer's or anybody else's.
+    pub(crate) damaged: usize,
+}
+
+/// Returns the purchases with this card or phone, however it was typed.
+pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result<Purchases, DbErr> {
+    let mut purchases = Purchases::default();
     for spelling in phone::spellings(number) {
-        purchases.extend(purchases_as_typed(db, &spelling).await?);
+        let Purchases { found, damaged } = purchases_as_typed(db, &spelling).await?;
+        purchases.found.extend(found);
+        purchases.damaged += damaged;
     }
-    purchases.sort_by(|one, other| other["at"].as_str().cmp(&one["at"].as_str()));
-    purchases.truncate(RECEIPTS_MAX);
+    purchases.found.sort_by(|one, other| other["at"].as_str().cmp(&one["at"].as_str()));
+    purchases.found.truncate(RECEIPTS_MAX);
     Ok(purchases)
 }
 
 /// The day's sums say where the customer has been. The staff are left out, because they are other people.
-async fn purchases_as_typed(db: &impl ConnectionTrait, number: &str) -> Result<Vec<Value>, DbErr> {
+async fn purchases_as_typed(db: &impl ConnectionTrait, number: &str) -> Result<Purchases, DbErr> {
     let visits = "SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1 ORDER BY business_day DESC";
     let of_day = "SELECT body FROM receipt WHERE business_day = $1 AND store = $2";
-    let unreadable = |error: BodyError| DbErr::Custom(error.to_string());
-    let mut purchases = Vec::new();
+    let mut purchases = Purchases::default();
     for (day, store) in rows::<(NaiveDate, String)>(db, visits, [number.into()]).await? {
-        if purchases.len() >= RECEIPTS_MAX {
+        if purchases.found.len() >= RECEIPTS_MAX {
             break;
         }
         for stored in rows::<Vec<u8>>(db, of_day, [day.into(), store.into()]).await? {
-            let body = decompress(&stored).map_err(unreadable)?;
-            if memchr::memmem::find(&body, number.as_bytes()).is_none() {
-                continue;
-            }
-            let receipt: Receipt = from_body(&body).map_err(unreadable)?;
-            if receipt.customer.as_deref() == Some(number) {
-                purchases.push(purchase(&receipt));
+            match purchase_with(number, &stored) {
+                Ok(purchase) => purchases.found.extend(purchase),
+                Err(_) => purchases.damaged += 1,
             }
         }
     }
     Ok(purchases)
+}
+
+/// `None` if the stored receipt is not one with this card or phone.
+fn purchase_with(number: &str, stored: &[u8]) -> Result<Option<Value>, BodyError> {
+    let body = decompress(stored)?;
+    if memchr::memmem::find(&body, number.as_bytes()).is_none() {
+        return Ok(None);
+    }
+    let receipt: Receipt = from_body(&body)?;
+    Ok((receipt.customer.as_deref() == Some(number)).then(|| purchase(&receipt)))
 }
 
 fn purchase(receipt: &Receipt) -> Value {

@@ -179,10 +179,15 @@ pub(crate) async fn page(page: Reader, Query(mut query): Query<Filled>) -> Resul
         Ok((mut wanted, start)) => {
             complete(&page, &query, &mut wanted).await.map_err(Refusal::failed)?;
             let budget = if format.is_empty() { PAGE_BUDGET } else { FILE_BUDGET };
-            let Found { receipts, next } =
+            let Found { receipts, next, damaged } =
                 search(&page.reader, &wanted, start, budget).await.map_err(Refusal::failed)?;
             let table = table(&page, &receipts).await.map_err(Refusal::failed)?;
+            let warning = (damaged > 0).then(|| words.with("search-damaged", [("count", damaged.into())]));
             if !format.is_empty() {
+                // A file has no place to say that it may be incomplete.
+                if let Some(warning) = warning {
+                    return Err(Refusal::conflict(warning));
+                }
                 return export::answer_beside("receipts", format.to_owned(), table).await;
             }
             let link = |row: usize| receipts.get(row).map(|(_, it)| address(it.store.as_str(), it.till.0, it.sequence));
@@ -195,6 +200,9 @@ pub(crate) async fn page(page: Reader, Query(mut query): Query<Filled>) -> Resul
                 let pairs = position.into_iter().chain(kept.map(|(name, value)| (name.as_str(), value.as_str())));
                 found.note = words.with("searched-until", [("day", words.day(day).into())]);
                 found.next = Some((words.say("search-on"), with_query(PATH, pairs)));
+            }
+            if let Some(warning) = warning {
+                found.note = format!("{warning} {}", found.note);
             }
             Sheet { sections: vec![form, found], ..Sheet::default() }
         }

@@ -10,8 +10,8 @@ use domain::money::Money;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use memchr::memmem;
-use messages::codec::from_body;
 use messages::codec::stored::decompress;
+use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::entity::receipt::{Column, Entity};
 use sea_orm::sea_query::Expr;
@@ -80,6 +80,8 @@ pub(crate) struct Found {
     pub(crate) receipts: Vec<(String, Receipt)>,
     /// `None` if all days were searched.
     pub(crate) next: Option<Position>,
+    /// How many receipts were passed over because they cannot be read.
+    pub(crate) damaged: usize,
 }
 
 impl Wanted {
@@ -130,6 +132,12 @@ impl Wanted {
             .all(|text| memmem::find(body, text.as_bytes()).is_some())
     }
 
+    /// Reads a stored receipt, unless it plainly lacks what is sought.
+    fn candidate(&self, stored: &[u8]) -> Result<Option<Receipt>, BodyError> {
+        let body = decompress(stored)?;
+        self.may_be_in(&body).then(|| from_body(&body)).transpose()
+    }
+
     fn holds_for(&self, receipt: &Receipt) -> bool {
         let lines = || receipt.lines.iter().filter(|line| !line.voided || self.kind == "with_voids");
         let is_goods = |line: &ReceiptLine| match &self.goods {
@@ -176,8 +184,9 @@ pub(crate) async fn search(
     start: Position,
     budget: u64,
 ) -> Result<Found, DbErr> {
-    let (mut found, mut window, mut searched) =
-        (Found { receipts: Vec::new(), next: Some(start) }, *WINDOWS.start(), 0);
+    let mut found = Found { receipts: Vec::new(), next: Some(start), damaged: 0 };
+    let mut window = *WINDOWS.start();
+    let mut searched = 0;
     let (mut stores_day, mut stores) = (None, None);
     while let Some(Position { day, before_ms }) =
         found.next.filter(|_| searched < budget && found.receipts.len() < FOUND_ENOUGH)
@@ -198,19 +207,21 @@ pub(crate) async fn search(
         rows.sort_by_key(|row| std::cmp::Reverse(row.0));
         searched += WINDOW_COST + (rows.len() as u64).max(moments.len() as u64 / SKIPPED_PER_READ);
         let mut last_ms = before_ms;
-        let unreadable = |error| DbErr::Custom(format!("a receipt of {day}: {error}"));
         for (at_ms, kind, body) in rows {
-            let body = decompress(&body).map_err(unreadable)?;
-            if !wanted.may_be_in(&body) {
-                continue;
-            }
+            let Some(read) = wanted.candidate(&body).transpose() else { continue };
             if found.receipts.len() >= FOUND_ENOUGH && at_ms < last_ms {
                 return Ok(Found { next: Some(Position { day, before_ms: last_ms }), ..found });
             }
-            let receipt: Receipt = from_body(&body).map_err(unreadable)?;
-            if wanted.holds_for(&receipt) {
-                last_ms = at_ms;
-                found.receipts.push((kind, receipt));
+            match read {
+                Ok(receipt) if wanted.holds_for(&receipt) => {
+                    last_ms = at_ms;
+                    found.receipts.push((kind, receipt));
+                }
+                Ok(_) => {}
+                Err(error) => {
+                    tracing::error!(%day, at_ms, %error, "a stored receipt cannot be read");
+                    found.damaged += 1;
+                }
             }
         }
         window = (window * 6).min(budget.saturating_sub(searched)).clamp(*WINDOWS.start(), *WINDOWS.end());

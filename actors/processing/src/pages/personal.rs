@@ -70,8 +70,8 @@ async fn copy_of(page: &Keeper, owner: u64) -> Answer {
         for card in &record.cards {
             let purchases = personal_data::purchases(&page.log.reader, &card.number).await.map_err(Refusal::failed)?;
             cards.push(json!({
-                "number": card.number, "state": card.state, "has_older_purchases": purchases.len() == RECEIPTS_MAX,
-                "purchases": purchases,
+                "number": card.number, "state": card.state, "purchases": purchases.found,
+                "has_older_purchases": purchases.found.len() == RECEIPTS_MAX, "damaged_receipts": purchases.damaged,
             }));
         }
         let changes = personal_data::changes(&page.log.reader, record.owner).await.map_err(Refusal::failed)?;

@@ -4,6 +4,7 @@ found = Newest first
 found-none = No receipts were found.
 search-on = Search earlier receipts
 searched-until = Searched back to { $day } so far.
+search-damaged = Receipts that are damaged and could not be searched: { $count }. Tell your administrator.
 any = Any
 all-stores = All stores
 help-number = As S1/2-117, or its uid.
