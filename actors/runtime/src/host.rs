@@ -95,14 +95,10 @@ impl Room {
     }
 
     /// Show the current message to the tap, if there is one.
-    fn tapped(&self, message: &'static str, begun: Option<Instant>, done: &Option<Result<(), String>>) {
+    fn tapped(&self, message: &'static str, begun: Option<Instant>, outcome: Outcome) {
         let stats = &self.slot.stats;
         let Some(tap) = &*stats.tap.load() else { return };
-        let outcome = match done {
-            Some(Ok(())) => Outcome::Done,
-            Some(Err(_)) => Outcome::Panicked,
-            None => Outcome::CutOff,
-        };
+
         if !tap.see(message, begun, || stats.counts().depth(), outcome) {
             stats.tap.store(None);
         }
@@ -317,7 +313,12 @@ impl Handler<Envelope> for Host {
         context.wait(work.into_actor(self).map(|(living, delivery, done), host, context| {
             let begun = host.room.slot.stats.message_done();
             host.living = living;
-            host.room.tapped(delivery.message_name(), begun, &done);
+            let outcome = match done {
+                Some(Ok(())) => Outcome::Done,
+                Some(Err(_)) => Outcome::Panicked,
+                None => Outcome::CutOff,
+            };
+            host.room.tapped(delivery.message_name(), begun, outcome);
             if done.is_none() {
                 tracing::warn!(actor = %host.room.slot.path, "handler cut off");
                 host.drop_living();

@@ -249,8 +249,8 @@ impl Handler<Give> for Supervisor {
             Order::Resume if heard == Heard::Up => self.want(index, Mode::Run),
             Order::Start if heard == Heard::Down => self.start_anew(index, context),
             Order::Restart => self.start_anew(index, context),
-            Order::PanicInHandler => self.entries[index].child.control(Control::PanicInHandler),
-            Order::PanicInTask => self.entries[index].child.control(Control::PanicInTask),
+            Order::PanicInHandler => self.entries[index].child.slot.control(Control::PanicInHandler),
+            Order::PanicInTask => self.entries[index].child.slot.control(Control::PanicInTask),
             Order::Start | Order::Pause | Order::Resume => {}
         }
         Ok(())
@@ -292,13 +292,13 @@ impl Handler<Shutdown> for Supervisor {
         let stop_all = async move {
             let mut cut = Vec::new();
             for (child, about, start) in children {
-                child.want(Wanted { mode: Mode::Down(Status::Stopped), start, drain: true });
+                child.slot.want(Wanted { mode: Mode::Down(Status::Stopped), start, drain: true });
                 if tokio::time::timeout(about.policy.shutdown_timeout, child.at_rest()).await.is_err() {
                     tracing::warn!(actor = about.path, "actor did not stop in time: cut off");
                     cut.push(about.path);
                 }
-                child.want(Wanted { mode: Mode::Gone, start, drain: false });
-                child.cut(about.stats.generation());
+                child.slot.want(Wanted { mode: Mode::Gone, start, drain: false });
+                child.slot.cut(about.stats.generation());
             }
             cut
         };
@@ -312,7 +312,7 @@ impl Handler<Shutdown> for Supervisor {
 impl Supervisor {
     fn want(&self, index: usize, mode: Mode) {
         let entry = &self.entries[index];
-        entry.child.want(Wanted { mode, start: entry.start, drain: false });
+        entry.child.slot.want(Wanted { mode, start: entry.start, drain: false });
     }
 
     /// Permit one start. A running object is stopped first, and aborted if it exceeds its timeout.
@@ -355,7 +355,7 @@ impl Supervisor {
         let Entry { child, about, .. } = &self.entries[index];
         let (child, generation) = (child.clone(), about.stats.generation());
         if generation > 0 {
-            context.run_later(about.policy.shutdown_timeout, move |_, _| child.cut(generation));
+            context.run_later(about.policy.shutdown_timeout, move |_, _| child.slot.cut(generation));
         }
     }
 

@@ -11,7 +11,7 @@ use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use crate::erased::InstanceFactory;
-use crate::host::{Control, Host, Observe, Wanted};
+use crate::host::{Host, Observe};
 use crate::node::Counted;
 use crate::slot::Slot;
 use crate::spec::{Backoff, Intensity, Strategy};
@@ -29,18 +29,6 @@ pub(crate) struct Child {
 impl Child {
     pub(crate) fn launch(&self, supervisor: Addr<Supervisor>) {
         Host::launch(self.slot.clone(), self.factory.clone(), supervisor);
-    }
-
-    pub(crate) fn want(&self, wanted: Wanted) {
-        self.slot.want(wanted);
-    }
-
-    pub(crate) fn control(&self, order: Control) {
-        self.slot.control(order);
-    }
-
-    pub(crate) fn cut(&self, generation: u64) {
-        self.slot.cut(generation);
     }
 
     pub(crate) fn at_rest(&self) -> BoxFuture<'static, ()> {
