@@ -56,6 +56,12 @@ pub fn decompress(stored: &[u8]) -> Result<Cow<'_, [u8]>, BodyError> {
     body.map(Cow::Owned).map_err(BodyError::Damaged)
 }
 
+/// Returns the plain bytes of a body in a hash chain. A damaged one stays as it is, so that the check of the chain finds
+/// and names it.
+pub fn decompress_chained(stored: &[u8]) -> Vec<u8> {
+    decompress(stored).unwrap_or(stored.into()).into_owned()
+}
+
 /// Reads a stored body, whether it was compressed or not.
 pub fn from_stored<T: DeserializeOwned>(stored: &[u8]) -> Result<T, BodyError> {
     crate::from_body(&decompress(stored)?)

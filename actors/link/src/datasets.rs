@@ -23,6 +23,8 @@ pub const ROW_ENVELOPE_BYTES: usize = 25;
 
 /// The largest row, in bytes: it must fit one frame.
 pub const ROW_BYTES_MAX: usize = 480 * 1024;
+/// Rows that are turned into values at once, so that a large import is not held in memory twice.
+const WRITE_ROWS_MAX: usize = 4_096;
 const DATASET_ROW: Shape =
     Shape { key: &["dataset", "key"], replace: &["version", "deleted", "body"], ..Shape::new("dataset_row", &[]) };
 
@@ -98,10 +100,9 @@ pub async fn remove(transaction: &DatabaseTransaction, dataset: &'static str, ke
 
 /// The version of a dataset in this database; 0 if it has none of it.
 pub async fn version<C: ConnectionTrait>(db: &C, dataset: &str) -> Result<u64, DbErr> {
-    match dataset_head::Entity::find_by_id(dataset.to_owned()).one(db).await? {
-        Some(head) => number(head.version),
-        None => Ok(0),
-    }
+    // Every new link asks this for every dataset, and building the query would cost more than running it.
+    let select = "SELECT version FROM dataset_head WHERE dataset = $1";
+    number(migrations::rows(db, select, [dataset.into()]).await?.pop().unwrap_or(0))
 }
 
 /// The versions of several datasets, in one query.
@@ -197,9 +198,13 @@ pub(crate) async fn write_rows(
     dataset: &str,
     changes: Vec<Change>,
 ) -> Result<(), DbErr> {
-    let mut values = Vec::new();
-    for Change { key, version, deleted, body } in changes {
-        values.extend([dataset.into(), key.into(), signed(version)?.into(), deleted.into(), body.into()]);
+    let mut changes = changes.into_iter().peekable();
+    while changes.peek().is_some() {
+        let mut values = Vec::new();
+        for Change { key, version, deleted, body } in changes.by_ref().take(WRITE_ROWS_MAX) {
+            values.extend([dataset.into(), key.into(), signed(version)?.into(), deleted.into(), body.into()]);
+        }
+        bulk::write(transaction, &DATASET_ROW, values).await?;
     }
-    bulk::write(transaction, &DATASET_ROW, values).await
+    Ok(())
 }

@@ -231,11 +231,6 @@ async fn waiting<C: ConnectionTrait + StreamTrait>(
     Ok(Read { documents, is_all })
 }
 
-/// A damaged body stays as it is. The node above then finds that the chain is broken, and raises an incident.
-fn plain_body(stored: &[u8]) -> Vec<u8> {
-    stored::decompress(stored).unwrap_or(stored.into()).into_owned()
-}
-
 fn numbered_from(row: outbox::Model) -> Result<Numbered, DbErr> {
     Ok(Numbered {
         place: Place::from_row(row.seq, &row.chain)?,
@@ -250,7 +245,7 @@ fn numbered_from(row: outbox::Model) -> Result<Numbered, DbErr> {
                 chain: chain::hash(&row.origin_chain)?,
             },
             created_ms: row.created_ms,
-            body: plain_body(&row.body),
+            body: stored::decompress_chained(&row.body),
         },
     })
 }
@@ -343,7 +338,7 @@ pub(crate) async fn rebase(
     let count = rows.len() as u64;
     let mut renumbered = Vec::with_capacity(rows.len());
     for row in rows {
-        last = last.next(row.id, &plain_body(&row.body));
+        last = last.next(row.id, &stored::decompress_chained(&row.body));
         let mut row =
             outbox::ActiveModel { seq: Set(signed(last.sequence)?), chain: Set(last.chain.to_vec()), ..row.into() };
         if till.is_some() {

@@ -1,14 +1,12 @@
 //! The till's tables: the journal, the desk as it last changed, and the receipts that ended.
 
-use std::borrow::Cow;
-
 use chrono::{DateTime, FixedOffset};
 use domain::ids::ReceiptId;
 use domain::journal::{Entry, Hash, Head};
 use domain::quantity::Quantity;
 use domain::receipt::{Event, Receipt, ReceiptKind};
 use link::outbox;
-use messages::codec::stored::{compress, decompress, from_stored};
+use messages::codec::stored::{compress, decompress_chained, from_stored};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::{AuditNoted, Document};
 use messages::v1::receipt as v1;
@@ -388,8 +386,7 @@ pub(crate) async fn entries(connection: &impl ConnectionTrait, from: u64, limit:
 
 fn entry(row: &QueryResult) -> Result<Entry, DbErr> {
     let stored: Vec<u8> = row.try_get("", "body")?;
-    // A damaged body stays as it is, so that the check of the chain names its entry.
-    let body = decompress(&stored).map_or_else(|_| stored.clone(), Cow::into_owned);
+    let body = decompress_chained(&stored);
     Ok(Entry {
         sequence: unsigned(row.try_get("", "seq")?)?,
         at_ms: row.try_get("", "at_ms")?,

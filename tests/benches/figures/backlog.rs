@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use messages::codec::stored::decompress;
 use runtime::clock::Clock;
 use store_node::chain::{Chain, ChainOptions};
 use store_node::replay::runner::{Runner, SETTLE_DEADLINE};
@@ -11,7 +12,6 @@ use store_node::replay::script::{Operation, Reader};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::bare::number;
 use crate::table::{Table, ms, rate};
 use crate::trade;
 
@@ -40,8 +40,10 @@ pub(crate) async fn measure(table: &mut Table) {
     let (mut documents, mut bytes) = (0, 0);
     for (store, till) in &tills {
         let database = &chain.till(store, *till).expect("a till").database;
-        documents += number(database, "SELECT COUNT(*) FROM outbox").await;
-        bytes += number(database, "SELECT SUM(LENGTH(body)) FROM outbox").await;
+        let bodies: Vec<Vec<u8>> =
+            migrations::rows(&database.reader, "SELECT body FROM outbox", []).await.expect("an outbox");
+        documents += bodies.len() as u64;
+        bytes += bodies.iter().map(|body| decompress(body).expect("it is whole").len()).sum::<usize>();
     }
     let began = Instant::now();
     for (store, till) in &tills {
@@ -51,7 +53,7 @@ pub(crate) async fn measure(table: &mut Table) {
     let delivered = began.elapsed();
     runner.into_chain().stop().await;
 
-    let limit = socket(usize::try_from(bytes).expect("it fits the memory")).await;
+    let limit = socket(bytes).await;
     table.row(
         "backlog: three days of three tills",
         format!("{:.2} s", delivered.as_secs_f64()),

@@ -17,8 +17,12 @@ use super::tills::Tills;
 use crate::totals::Totals;
 use crate::voids::{self, VOIDED_LINE};
 
+/// From this many receipts on, compressing them takes longer than handing them to another thread.
+const LARGE_BATCH_RECEIPTS: usize = 64;
+
 #[derive(Default)]
 pub(super) struct Page {
+    /// The bodies are still plain.
     rows: Vec<Value>,
     voids: Vec<Value>,
     totals: Totals,
@@ -60,7 +64,7 @@ impl Page {
             kind.into(),
             receipt.total.minor().into(),
             receipt.at.timestamp_millis().into(),
-            compress(body).into(),
+            body.into(),
             i64::from(receipt.shift).into(),
             fiscal.map(|fiscal| fiscal.device.clone()).into(),
             fiscal.map(|fiscal| i64::from(fiscal.number)).into(),
@@ -69,9 +73,9 @@ impl Page {
 
     pub(super) async fn write(self, transaction: &DatabaseTransaction, tills: Tills) -> Result<(), DbErr> {
         let mut writes = Writes::new(transaction);
-        bulk::add(&mut writes, &RECEIPT, self.rows).await?;
+        let (rows, ()) = tokio::try_join!(biased; with_compressed_bodies(self.rows), self.totals.write(&mut writes))?;
+        bulk::add(&mut writes, &RECEIPT, rows).await?;
         bulk::add(&mut writes, &VOIDED_LINE, self.voids).await?;
-        self.totals.write(&mut writes).await?;
         self.marks.release_claims(&mut writes).await?;
         tills.write(&mut writes).await?;
         writes.flush().await?;
@@ -79,6 +83,23 @@ impl Page {
         self.marks.write(transaction).await?;
         self.parked.write(transaction).await
     }
+}
+
+/// A large batch is compressed on another thread, so that the database can work meanwhile.
+async fn with_compressed_bodies(mut rows: Vec<Value>) -> Result<Vec<Value>, DbErr> {
+    let is_large = rows.len() >= LARGE_BATCH_RECEIPTS * RECEIPT.width();
+    let compress_all = move || {
+        for value in &mut rows {
+            if let Value::Bytes(Some(body)) = value {
+                *body = compress(body);
+            }
+        }
+        rows
+    };
+    if !is_large {
+        return Ok(compress_all());
+    }
+    tokio::task::spawn_blocking(compress_all).await.map_err(|error| DbErr::Custom(error.to_string()))
 }
 
 /// A receipt number as the database stores it. Real numbers always fit.
