@@ -285,7 +285,7 @@ pub async fn server(
         answer,
     };
     recovery::datasets::take_part(&host, own_datasets, Bell::new());
-    let accounts = Talk { door: Door::default(), line: above };
+    let accounts = Talk::new(Door::default(), above);
     let ground = Ground {
         parts,
         scales_database,

@@ -7,6 +7,7 @@ use futures_util::future::BoxFuture;
 use link::requests::{ACCOUNTS_SYNC, Question, RequestError, put};
 use messages::codec::from_body;
 use runtime::reference::ActorRef;
+use tokio::sync::Mutex;
 
 use crate::keeper::{Door, DoorError};
 use crate::machine::log::{Document, Told};
@@ -46,10 +47,23 @@ pub enum TalkError {
 #[derive(Clone)]
 pub struct Talk {
     pub door: Door<Subordinate>,
-    pub line: Arc<dyn Line>,
+    line: Arc<dyn Line>,
+    /// The root answers only a store's latest greeting, so two handshakes at once would make each other fail.
+    handshake: Arc<Mutex<()>>,
 }
 
 impl Talk {
+    pub fn new(door: Door<Subordinate>, line: Arc<dyn Line>) -> Talk {
+        Talk { door, line, handshake: Arc::default() }
+    }
+
+    /// Compares logs with the root, unless they already agree. It first waits for a comparison that is under way.
+    pub async fn handshake(&self) -> Result<(), TalkError> {
+        let _only_one = self.handshake.lock().await;
+        let hello = self.door.ask(Vec::new(), |store, _| (!store.standing().agreed).then(|| store.poll())).await?;
+        self.say(Vec::from_iter(hello), false).await
+    }
+
     /// Send `messages`, and continue for as long as the answers ask for more.
     pub async fn say(&self, mut messages: Vec<ToRoot>, mut waits: bool) -> Result<(), TalkError> {
         for _ in 0..ROUNDS_MAX {

@@ -30,6 +30,8 @@ use crate::machine::wire::{NUMBER_BYTES_MAX, Who};
 
 /// How long a payment waits for other stores to return the rights that it needs.
 const WANTED_WITHIN: Duration = Duration::from_millis(1_500);
+/// How long a look-up waits for the logs to be compared. A till waits three seconds for the whole answer.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How soon the root is asked again for a right that was not available.
 const WANTED_AGAIN: Duration = Duration::from_millis(100);
 /// How often a store that is not ready checks again.
@@ -113,18 +115,23 @@ impl Talk {
         if number.len() > NUMBER_BYTES_MAX {
             return Identified::Declined(Declined { code: DeclineCode::UnknownCard, available: None, online: false });
         }
-        let who = || Who::Number(number.clone());
-        let online = self.want(who()).await || (self.sync_now().await && self.want(who()).await);
+        let online = self.fetch_customer(&number).await;
         let known = self.door.ask(Vec::new(), move |store, now| store.identify(&number, online, now)).await;
         known.unwrap_or_else(|error| Identified::Declined(declined(error, online)))
     }
 
-    /// Compare logs with the root if that is still to be done, so that the first customer after a start need not wait
-    /// for the next retry. Returns false if there was no need, or the root is unreachable.
-    async fn sync_now(&self) -> bool {
-        match self.door.ask(Vec::new(), |store, _| (!store.standing().agreed).then(|| store.poll())).await {
-            Ok(Some(hello)) => self.say(vec![hello], false).await.is_ok(),
-            _ => false,
+    /// Asks the root for a customer. Returns false if it is unreachable.
+    async fn fetch_customer(&self, number: &str) -> bool {
+        let who = || Who::Number(number.to_owned());
+        let asked_at_once = who();
+        match self.door.ask(Vec::new(), move |store, _| store.want(asked_at_once)).await {
+            Ok(Some(question)) => self.say(vec![question], false).await.is_ok(),
+            // The logs are not compared yet. The first customer after a start need not wait for the next retry.
+            Ok(None) => {
+                let handshake = tokio::time::timeout(HANDSHAKE_TIMEOUT, self.handshake()).await;
+                matches!(handshake, Ok(Ok(()))) && self.want(who()).await
+            }
+            Err(_) => false,
         }
     }
 
@@ -268,14 +275,15 @@ async fn push(talk: Talk, standing: watch::Sender<Option<Standing>>) {
         let news = talk.door.blocks().map(|blocks| blocks.ear());
         let turn = talk.door.ask(Vec::new(), |store, _| {
             let standing = store.standing();
-            let speaks = !standing.agreed || standing.unsent > 0;
-            (speaks.then(|| store.poll()), standing)
+            let has_news = standing.agreed && standing.unsent > 0;
+            (has_news.then(|| store.poll()), standing)
         });
         if let Ok((message, now)) = turn.await {
+            let is_agreed = now.agreed;
             standing.send_replace(Some(now));
-            if let Some(message) = message
-                && let Err(error) = talk.say(vec![message], false).await
-            {
+            let exchanged =
+                if is_agreed { talk.say(Vec::from_iter(message), false).await } else { talk.handshake().await };
+            if let Err(error) = exchanged {
                 tracing::debug!(%error, "the root was not reached");
                 tokio::time::sleep(LINE_REST).await;
                 continue;

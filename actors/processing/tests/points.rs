@@ -14,7 +14,7 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use domain::money::Money;
-use messages::v1::accounts::{Authorisation, DeclineCode};
+use messages::v1::accounts::{Authorisation, DeclineCode, Declined, Identified, IdentifyCustomer};
 
 use crate::chain::{Chain, Purchase, WITHIN};
 
@@ -143,6 +143,21 @@ fn a_till_that_comes_second_is_refused_only_after_the_root_was_asked() {
             assert_eq!(declined, [(DeclineCode::NotEnough, Some(Money::from_minor(5_000)), true)]);
         }
         chain.node.shutdown().await;
+    });
+}
+
+#[test]
+fn the_first_customers_of_a_store_that_has_just_started_are_all_looked_up_at_the_root() {
+    in_system(async {
+        let chain = Chain::start((1..=20).map(|store| format!("s{store}"))).await;
+        chain.root.opens_within(WITHIN).await;
+        let tills = chain.shops.values().flat_map(|shop| [shop; 4]).map(|shop| async {
+            shop.talk.door.opens_within(WITHIN).await;
+            shop.talk.identify(IdentifyCustomer { number: "5001".to_owned(), receipt: None }).await
+        });
+        for answer in futures_util::future::join_all(tills).await {
+            assert!(matches!(answer, Identified::Declined(Declined { online: true, .. })), "{answer:?}");
+        }
     });
 }
 

@@ -55,7 +55,7 @@ async fn run() {
     }));
     let store = Peer { name: "S1".to_owned(), role: PeerRole::Store };
     let line = Arc::new(Beside { root: RootAnswers::new(root_door.clone(), None), store });
-    let talk = Talk { door: store_door, line };
+    let talk = Talk::new(store_door, line);
     let talking = talk.clone();
     tree.child(ChildSpec::new("accounts/talk", "store_talk", move || {
         std::future::ready(Ok(StoreTalk::new(talking.clone())))

@@ -107,7 +107,7 @@ impl Chain {
             let up = Arc::new(AtomicBool::new(true));
             let peer = Peer { name: store.clone(), role: PeerRole::Store };
             let line = Beside { root: RootAnswers::new(root.clone(), None), store: peer };
-            let talk = Talk { door, line: Arc::new(CutLine { line, up: up.clone() }) };
+            let talk = Talk::new(door, Arc::new(CutLine { line, up: up.clone() }));
             let talking = talk.clone();
             tree.child(ChildSpec::new(format!("talk/{store}"), "store_talk", move || {
                 std::future::ready(Ok(StoreTalk::new(talking.clone())))

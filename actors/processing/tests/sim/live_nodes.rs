@@ -113,7 +113,7 @@ impl Live {
         let seen = self.seen(&store_name(shop), said);
         let making = making(&self.world.shops[shop].node.disk, &power, machine, Subordinate::restored, seen);
         let mut tree = tree(&store_name(shop), making, &door, &self.shops[shop].clock);
-        let talk = Talk { door: door.clone(), line: Arc::new(WireOf { wire: self.wire.clone(), shop }) };
+        let talk = Talk::new(door.clone(), Arc::new(WireOf { wire: self.wire.clone(), shop }));
         let talking = talk.clone();
         tree.child(steady(ChildSpec::new("accounts/talk", "store_talk", move || {
             std::future::ready(Ok(StoreTalk::new(talking.clone())))

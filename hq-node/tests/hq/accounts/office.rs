@@ -195,7 +195,7 @@ impl Shop {
         );
         let peer = Peer { name: name.to_owned(), role: PeerRole::Store };
         let line = Beside { root: RootAnswers::new(office.node.accounts().clone(), None), store: peer };
-        let talk = Talk { door: door.clone(), line: Arc::new(line) };
+        let talk = Talk::new(door.clone(), Arc::new(line));
         let mut tree = Tree::new(name);
         tree.group("accounts", Strategy::OneForOne);
         tree.child(ChildSpec::new("accounts/book", "keeper", move || {
