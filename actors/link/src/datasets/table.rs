@@ -179,13 +179,13 @@ impl DatasetSource for TableDatasets {
 
     fn changes(&self, dataset: &'static str, after: u64, limit: u64) -> BoxFuture<'_, Result<Vec<Change>, DbErr>> {
         async move {
-            // This is plain SQL for the same reason as in `version`.
-            let select = "SELECT dataset, key, version, deleted, body FROM dataset_row \
-                          WHERE dataset = $1 AND version > $2 ORDER BY version LIMIT $3";
-            let reader = &self.database.reader;
-            let select =
-                migrations::sql(reader, select, [dataset.into(), signed(after)?.into(), signed(limit)?.into()]);
-            let rows = dataset_row::Entity::find().from_raw_sql(select).all(reader).await?;
+            let rows = dataset_row::Entity::find()
+                .filter(dataset_row::Column::Dataset.eq(dataset))
+                .filter(dataset_row::Column::Version.gt(signed(after)?))
+                .order_by_asc(dataset_row::Column::Version)
+                .limit(limit)
+                .all(&self.database.reader)
+                .await?;
             rows.into_iter().map(change).collect()
         }
         .boxed()

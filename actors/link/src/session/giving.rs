@@ -54,12 +54,13 @@ impl Giving {
         Giving { peer: peer.to_owned(), asked: Vec::new(), of: BTreeMap::new(), pace }
     }
 
-    /// Handle DatasetHave: the first one subscribes to the dataset, later ones acknowledge chunks.
+    /// Handle DatasetHave: the first one subscribes to the dataset, later ones acknowledge chunks. Nothing is read for a new
+    /// subscriber until [`Giving::heads`] shows that it is behind.
     pub fn have(&mut self, dataset: &'static str, kept: u64, received: u64, now: Instant) -> Result<(), Incident> {
         match self.of.get_mut(dataset) {
             None => {
                 self.asked.push(dataset);
-                let progress = Progress { kept, received, sent: received, stale: true, ..Progress::default() };
+                let progress = Progress { kept, received, sent: received, ..Progress::default() };
                 self.of.insert(dataset, progress);
                 Ok(())
             }

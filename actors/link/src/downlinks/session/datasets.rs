@@ -134,10 +134,6 @@ impl Given {
             self.giving.reading(wanted.dataset);
             let source = source.clone();
             let read = async move {
-                // Most nodes that link again have missed nothing. A later version causes another read.
-                if wanted.after == wanted.head {
-                    return Ok(Happened::Read(wanted, Vec::new()));
-                }
                 // One row more than a chunk takes tells whether the chunk is the last.
                 let limit = rows_max(wanted.bytes) as u64 + 1;
                 let rows = source.changes(wanted.dataset, wanted.after, limit).await?;
