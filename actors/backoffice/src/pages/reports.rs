@@ -16,6 +16,7 @@ use web::table::{Cell, Column, Table};
 use web::texts::Words;
 
 use super::query::{self, last_days, link, refused_in};
+use super::sales::{item_cell, item_names};
 use super::{Trade, drill};
 use crate::reports::{self, Arguments, Report, compare};
 
@@ -232,7 +233,9 @@ pub async fn page(
     let (title, path) = (title(words, report.name), path(report.name));
     let empty = if part.part.last.is_some() { "report-part-empty" } else { "report-empty" };
     let directory = page.site.directory();
-    let mut table = table(words, title.clone(), empty, &made.with_names(&directory), |_| None);
+    let names = item_names(&page, &arguments, &made).await?;
+    let key = |key: &ReportCell| item_cell(&page, &names, key);
+    let mut table = table(words, title.clone(), empty, &made.with_names(&directory), key);
     drill::link_rows(&mut table, report.name, &made, &arguments);
     let mut takes: Vec<Taken> = report.takes.iter().map(|taken| taken_by(words, *taken, &arguments)).collect();
     if !report.by.is_empty() {

@@ -21,7 +21,7 @@ use super::reports::{Body, Choice, ROWS_SHOWN, table};
 use super::{Trade, drill};
 use crate::reports::Arguments;
 use crate::reports::gaps::with_gaps;
-use crate::reports::sales::{SALES, names, newest_day};
+use crate::reports::sales::{ItemNames, SALES, names, newest_day};
 
 pub const PATH: &str = "/sales";
 /// The default period.
@@ -44,20 +44,12 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
     // The filter would send a refused grouping again.
     arguments.by.take_if(|by| !SALES.by.contains(&by.as_str()));
     let by = arguments.by.get_or_insert_with(|| SALES.by[0].to_owned()).clone();
-    let names = match by.as_str() {
-        "product" if refusal.is_none() => names(&page.reader, &arguments, shown(&made)).await.map_err(refused)?,
-        _ => BTreeMap::new(),
-    };
+    let names = item_names(&page, &arguments, &made).await?;
     let title_of = |by: &str| words.say(&format!("by-{by}"));
-    let has_item_pages = page.site.leads_to("/catalogue", &page.visitor);
+
     let key = |cell: &ReportCell| match (by.as_str(), cell) {
-        ("product", ReportCell::Text(code)) => {
-            let name = names.get(code).map_or("", String::as_str);
-            let link = has_item_pages.then(|| format!("/catalogue/items/{}", escaped(code)));
-            Some(Cell { link, ..Cell::text(format!("{code} {name}")) })
-        }
         ("vat", ReportCell::Text(rate)) => Some(Cell::text(format!("{} %", words.number(rate)))),
-        _ => None,
+        _ => item_cell(&page, &names, cell),
     };
     let caption = words.with("sales-by-what", [("by", title_of(&by).into())]);
     let choice = |each: &&str| Choice {
@@ -71,12 +63,34 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
     let body = Body {
         switch_of: words.say("sales-by"),
         switch: SALES.by.iter().map(choice).collect(),
-        chart: chart(words, &by, &with_gaps(&named, &arguments, page.today(&arguments)), &names),
+        chart: chart(words, &by, &with_gaps(&named, &arguments, page.today(&arguments)), &names.by_code),
         note: query::with_lag(&page, &arguments, words.say("sales-note")).await?,
         refusal,
         ..Body::new(&page, PATH, &arguments, &made, table)
     };
     body.answer(&page, &words.say("sales-menu"), PATH)
+}
+
+/// Reads the names that a sales report by item shows. Any other report needs none.
+pub(super) async fn item_names(
+    page: &Page<ViewSales, Trade>,
+    arguments: &Arguments,
+    made: &Made,
+) -> Result<ItemNames, Refusal> {
+    let lacks_names = made.column("product") == Some(0) && made.column("item_name").is_none();
+    if !lacks_names {
+        return Ok(ItemNames::default());
+    }
+    names(&page.reader, arguments, shown(made)).await.map_err(|error| refused_in(&page.words, error))
+}
+
+/// Shows an item's code with its name, and links to the item's page if there is one.
+pub(super) fn item_cell(page: &Page<ViewSales, Trade>, names: &ItemNames, key: &ReportCell) -> Option<Cell> {
+    let ReportCell::Text(code) = key else { return None };
+    let name = names.by_code.get(code)?;
+    let has_page = names.in_catalogue.contains(code) && page.site.leads_to("/catalogue", &page.visitor);
+    let link = has_page.then(|| format!("/catalogue/items/{}", escaped(code)));
+    Some(Cell { link, ..Cell::text(format!("{code} {name}")) })
 }
 
 /// The keys that the table or the chart shows.

@@ -5,7 +5,7 @@
 //! returns) and `vat` (included in net). Amounts include VAT. Grouping by product has no `receipts`, because a receipt
 //! has many products. Grouping by tender has no `vat`, because a tender covers all rates of a receipt.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
 use domain::vat::VatRate;
@@ -56,12 +56,20 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
     })
 }
 
+/// The names of sold items.
+#[derive(Default)]
+pub struct ItemNames {
+    pub by_code: BTreeMap<String, String>,
+    /// Tickets, service charges and removed items have a name only on their receipts.
+    pub in_catalogue: BTreeSet<String>,
+}
+
 /// The names of these items in the catalogue, or else on the receipts of the period.
 pub async fn names(
     database: &DatabaseConnection,
     arguments: &Arguments,
     codes: Vec<String>,
-) -> Result<BTreeMap<String, String>, ReportError> {
+) -> Result<ItemNames, ReportError> {
     let known: BTreeMap<String, Item> =
         by_keys(database, ITEMS, Vec::from_iter(codes.iter().map(String::as_str))).await?;
     let mut names = BTreeMap::new();
@@ -69,8 +77,9 @@ pub async fn names(
         let sold = summed(database, &Arguments { may_lag: true, ..arguments.clone() }, "product", true).await?;
         names.extend(sold.into_iter().map(|(code, sold)| (code, sold.name)));
     }
+    let in_catalogue = known.keys().cloned().collect();
     names.extend(known.into_iter().map(|(code, item)| (code, item.name)));
-    Ok(names)
+    Ok(ItemNames { by_code: names, in_catalogue })
 }
 
 /// The newest business day on which anything was sold.
