@@ -42,6 +42,44 @@ fn links<'a>(page: &'a str, begins: &'a str) -> impl Iterator<Item = String> + '
 }
 
 #[test]
+fn a_damaged_receipt_is_named_and_the_others_are_still_found() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(DAY).await;
+        let hq = shop.chain().hq().expect("it runs").database().clone();
+        let cut_short = "UPDATE receipt SET body = substr(body, 1, 40) WHERE store = 'S2'";
+        migrations::run(&hq.writer, cut_short, []).await.expect("damaged");
+        let admin = shop.visitor("admin").await;
+        let page = admin.page("/receipts?item=MILK").await;
+        assert!(page.contains("searched: 1. The newest is S2/1-1.") && page.contains("S1/1-1"), "{page}");
+        for path in ["/receipts?item=MILK&format=csv", "/receipts/S2/1/1"] {
+            let answer = admin.ask(Method::GET, path).send().await.expect("an answer");
+            assert_eq!(answer.status(), 409, "{path}");
+            assert!(answer.text().await.expect("a page").contains("S2/1-1"), "{path}");
+        }
+        shop.close().await;
+    });
+}
+
+#[test]
+fn sales_by_item_name_every_item_and_link_only_those_in_the_catalogue() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(DAY).await;
+        let hq = shop.chain().hq().expect("it runs").database().clone();
+        migrations::run(&hq.writer, "DELETE FROM dataset_row WHERE key = 'MILK'", []).await.expect("removed");
+        let admin = shop.visitor("admin").await;
+        for path in ["/sales", "/reports/sales"] {
+            let page = admin.page(&format!("{path}?by=product&store=S1&from=2026-06-01&to=2026-06-01")).await;
+            assert!(page.contains("MILK Milk") && page.contains("COFFEE Coffee"), "{page}");
+            let linked = Vec::from_iter(links(&page, "/catalogue/items/"));
+            assert_eq!(linked, ["/catalogue/items/BAG", "/catalogue/items/COFFEE"], "{path}");
+        }
+        shop.close().await;
+    });
+}
+
+#[test]
 fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

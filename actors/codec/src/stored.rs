@@ -56,6 +56,14 @@ pub fn decompress(stored: &[u8]) -> Result<Cow<'_, [u8]>, BodyError> {
     body.map(Cow::Owned).map_err(BodyError::Damaged)
 }
 
+/// Returns the plain bytes of a stored body if all `texts` occur in them. MessagePack keeps texts as they are, so a
+/// search need not decode the other bodies.
+pub fn decompress_containing(stored: &[u8], texts: &[&str]) -> Result<Option<Vec<u8>>, BodyError> {
+    let body = decompress(stored)?;
+    let has_all = texts.iter().all(|text| memchr::memmem::find(&body, text.as_bytes()).is_some());
+    Ok(has_all.then(|| body.into_owned()))
+}
+
 /// Returns the plain bytes of a body in a hash chain. A damaged one stays as it is, so that the check of the chain finds
 /// and names it.
 pub fn decompress_chained(stored: &[u8]) -> Vec<u8> {

@@ -1,8 +1,10 @@
 //! What the head office's own database has about a customer, beside the account book.
 
+use std::collections::BTreeSet;
+
 use chrono::NaiveDate;
 use domain::loyalty::phone;
-use messages::codec::stored::decompress;
+use messages::codec::stored::decompress_containing;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
@@ -10,6 +12,7 @@ use migrations::trail::Action;
 use migrations::{rows, run};
 use sea_orm::{ConnectionTrait, DbErr};
 use serde_json::{Value, json};
+use uuid::Uuid;
 
 use crate::machine::customer::Customer;
 use crate::recovery::{AREA, BLOCKS, DESK, DeskChange};
@@ -21,8 +24,8 @@ pub(crate) const RECEIPTS_MAX: usize = 10_000;
 pub(crate) struct Purchases {
     /// Newest first.
     pub(crate) found: Vec<Value>,
-    /// Receipts of the same days and stores that cannot be read. They may be the customer's or anybody else's.
-    pub(crate) damaged: usize,
+    /// The ids of unreadable receipts of the same days and stores. They may be the customer's or anybody else's.
+    pub(crate) damaged: BTreeSet<Uuid>,
 }
 
 /// Returns the purchases with this card or phone, however it was typed.
@@ -31,7 +34,7 @@ pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result
     for spelling in phone::spellings(number) {
         let Purchases { found, damaged } = purchases_as_typed(db, &spelling).await?;
         purchases.found.extend(found);
-        purchases.damaged += damaged;
+        purchases.damaged.extend(damaged);
     }
     purchases.found.sort_by(|one, other| other["at"].as_str().cmp(&one["at"].as_str()));
     purchases.found.truncate(RECEIPTS_MAX);
@@ -41,16 +44,16 @@ pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result
 /// The day's sums say where the customer has been. The staff are left out, because they are other people.
 async fn purchases_as_typed(db: &impl ConnectionTrait, number: &str) -> Result<Purchases, DbErr> {
     let visits = "SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1 ORDER BY business_day DESC";
-    let of_day = "SELECT body FROM receipt WHERE business_day = $1 AND store = $2";
+    let of_day = "SELECT uid, body FROM receipt WHERE business_day = $1 AND store = $2";
     let mut purchases = Purchases::default();
     for (day, store) in rows::<(NaiveDate, String)>(db, visits, [number.into()]).await? {
         if purchases.found.len() >= RECEIPTS_MAX {
             break;
         }
-        for stored in rows::<Vec<u8>>(db, of_day, [day.into(), store.into()]).await? {
+        for (uid, stored) in rows::<(Uuid, Vec<u8>)>(db, of_day, [day.into(), store.into()]).await? {
             match purchase_with(number, &stored) {
                 Ok(purchase) => purchases.found.extend(purchase),
-                Err(_) => purchases.damaged += 1,
+                Err(_) => purchases.damaged.extend([uid]),
             }
         }
     }
@@ -59,10 +62,7 @@ async fn purchases_as_typed(db: &impl ConnectionTrait, number: &str) -> Result<P
 
 /// `None` if the stored receipt is not one with this card or phone.
 fn purchase_with(number: &str, stored: &[u8]) -> Result<Option<Value>, BodyError> {
-    let body = decompress(stored)?;
-    if memchr::memmem::find(&body, number.as_bytes()).is_none() {
-        return Ok(None);
-    }
+    let Some(body) = decompress_containing(stored, &[number])? else { return Ok(None) };
     let receipt: Receipt = from_body(&body)?;
     Ok((receipt.customer.as_deref() == Some(number)).then(|| purchase(&receipt)))
 }

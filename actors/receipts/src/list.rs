@@ -182,7 +182,9 @@ pub(crate) async fn page(page: Reader, Query(mut query): Query<Filled>) -> Resul
             let Found { receipts, next, damaged } =
                 search(&page.reader, &wanted, start, budget).await.map_err(Refusal::failed)?;
             let table = table(&page, &receipts).await.map_err(Refusal::failed)?;
-            let warning = (damaged > 0).then(|| words.with("search-damaged", [("count", damaged.into())]));
+            let warning = damaged.first().map(|first| {
+                words.with("search-damaged", [("count", damaged.len().into()), ("number", first.as_str().into())])
+            });
             if !format.is_empty() {
                 // A file has no place to say that it may be incomplete.
                 if let Some(warning) = warning {

@@ -9,15 +9,17 @@ use domain::item::search_form;
 use domain::money::Money;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
-use memchr::memmem;
-use messages::codec::stored::decompress;
+use futures_util::TryStreamExt;
+use messages::codec::stored::decompress_containing;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::entity::receipt::{Column, Entity};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
+    Select,
 };
+use uuid::Uuid;
 
 /// A page has this many, and more if they have the same moment as the last.
 const FOUND_ENOUGH: usize = 50;
@@ -80,8 +82,24 @@ pub(crate) struct Found {
     pub(crate) receipts: Vec<(String, Receipt)>,
     /// `None` if all days were searched.
     pub(crate) next: Option<Position>,
-    /// How many receipts were passed over because they cannot be read.
-    pub(crate) damaged: usize,
+    /// The numbers of the receipts that were passed over because they cannot be read.
+    pub(crate) damaged: Vec<String>,
+}
+
+/// A receipt that may be sought, before it is decoded.
+struct Candidate {
+    uid: Uuid,
+    at_ms: i64,
+    kind: String,
+    body: Result<Vec<u8>, BodyError>,
+}
+
+/// The outcome of reading the receipts of a span of time.
+#[derive(Default)]
+struct Window {
+    rows_read: u64,
+    /// The newest comes first.
+    candidates: Vec<Candidate>,
 }
 
 impl Wanted {
@@ -123,19 +141,11 @@ impl Wanted {
             .add_option((!kinds.is_empty()).then(|| Column::Kind.is_in(kinds.to_vec())))
     }
 
-    /// MessagePack keeps texts as they are, so a body without them need not be decoded.
-    fn may_be_in(&self, body: &[u8]) -> bool {
+    /// Returns the texts that every receipt that is sought contains.
+    fn texts(&self) -> Vec<&str> {
         let code = if let Some(Goods::Code(code)) = &self.goods { Some(code) } else { None };
-        [code, self.card.as_ref(), self.customer.as_ref(), self.group.as_ref()]
-            .into_iter()
-            .flatten()
-            .all(|text| memmem::find(body, text.as_bytes()).is_some())
-    }
-
-    /// Reads a stored receipt, unless it plainly lacks what is sought.
-    fn candidate(&self, stored: &[u8]) -> Result<Option<Receipt>, BodyError> {
-        let body = decompress(stored)?;
-        self.may_be_in(&body).then(|| from_body(&body)).transpose()
+        let texts = [code, self.card.as_ref(), self.customer.as_ref(), self.group.as_ref()];
+        texts.into_iter().flatten().map(String::as_str).collect()
     }
 
     fn holds_for(&self, receipt: &Receipt) -> bool {
@@ -178,13 +188,34 @@ async fn last_day(db: &DatabaseConnection, wanted: &Wanted, day: Option<NaiveDat
     Ok(day.map(|day| Position { day, before_ms: i64::MAX }))
 }
 
+/// The rows are streamed, so that one is decompressed while the database reads the next.
+async fn read_window(db: &DatabaseConnection, wanted: &Wanted, rows: Select<Entity>) -> Result<Window, DbErr> {
+    let texts = wanted.texts();
+    let rows = rows.columns([Column::Uid, Column::AtMs, Column::Kind, Column::Body]).filter(wanted.columns());
+    let mut rows = rows.limit(ROWS_MAX).into_tuple::<(Uuid, i64, String, Vec<u8>)>().stream(db).await?;
+    let mut window = Window::default();
+    while let Some((uid, at_ms, kind, stored)) = rows.try_next().await? {
+        window.rows_read += 1;
+        if let Some(body) = decompress_containing(&stored, &texts).transpose() {
+            window.candidates.push(Candidate { uid, at_ms, kind, body });
+        }
+    }
+    window.candidates.sort_by_key(|candidate| std::cmp::Reverse(candidate.at_ms));
+    Ok(window)
+}
+
+async fn number_of(db: &DatabaseConnection, uid: Uuid) -> Result<String, DbErr> {
+    let row = Entity::find().filter(Column::Uid.eq(uid)).one(db).await?;
+    Ok(row.map_or_else(|| uid.to_string(), |row| crate::number(&row.store, row.till, row.sequence)))
+}
+
 pub(crate) async fn search(
     db: &DatabaseConnection,
     wanted: &Wanted,
     start: Position,
     budget: u64,
 ) -> Result<Found, DbErr> {
-    let mut found = Found { receipts: Vec::new(), next: Some(start), damaged: 0 };
+    let mut found = Found { receipts: Vec::new(), next: Some(start), damaged: Vec::new() };
     let mut window = *WINDOWS.start();
     let mut searched = 0;
     let (mut stores_day, mut stores) = (None, None);
@@ -200,27 +231,24 @@ pub(crate) async fn search(
         let moments: Vec<i64> = moments.into_tuple().all(db).await?;
         // Receipts of one moment are never parted, so that a position is exact.
         let first_ms = moments.last().copied().filter(|_| moments.len() as u64 == window);
-        let rows = rows.columns([Column::AtMs, Column::Kind, Column::Body]).filter(wanted.columns());
-        let rows = rows.filter(Column::AtMs.gte(first_ms.unwrap_or(i64::MIN))).limit(ROWS_MAX);
-        let mut rows: Vec<(i64, String, Vec<u8>)> =
-            if moments.is_empty() { Vec::new() } else { rows.into_tuple().all(db).await? };
-        rows.sort_by_key(|row| std::cmp::Reverse(row.0));
-        searched += WINDOW_COST + (rows.len() as u64).max(moments.len() as u64 / SKIPPED_PER_READ);
+        let rows = rows.filter(Column::AtMs.gte(first_ms.unwrap_or(i64::MIN)));
+        let read = if moments.is_empty() { Window::default() } else { read_window(db, wanted, rows).await? };
+        searched += WINDOW_COST + read.rows_read.max(moments.len() as u64 / SKIPPED_PER_READ);
         let mut last_ms = before_ms;
-        for (at_ms, kind, body) in rows {
-            let Some(read) = wanted.candidate(&body).transpose() else { continue };
+        for Candidate { uid, at_ms, kind, body } in read.candidates {
             if found.receipts.len() >= FOUND_ENOUGH && at_ms < last_ms {
                 return Ok(Found { next: Some(Position { day, before_ms: last_ms }), ..found });
             }
-            match read {
+            match body.and_then(|body| from_body(&body)) {
                 Ok(receipt) if wanted.holds_for(&receipt) => {
                     last_ms = at_ms;
                     found.receipts.push((kind, receipt));
                 }
                 Ok(_) => {}
                 Err(error) => {
-                    tracing::error!(%day, at_ms, %error, "a stored receipt cannot be read");
-                    found.damaged += 1;
+                    let number = number_of(db, uid).await?;
+                    tracing::error!(number, %error, "a stored receipt cannot be read");
+                    found.damaged.push(number);
                 }
             }
         }

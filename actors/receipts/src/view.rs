@@ -48,7 +48,12 @@ pub(crate) async fn find(page: &Reader, (store, till, sequence): &Number) -> Res
     let row = Entity::find_by_number(&store.replace('\0', "/"), *till, *sequence);
     let row = row.one(&page.reader).await.map_err(Refusal::failed)?;
     let row = row.ok_or_else(Refusal::no_such_page)?;
-    Ok((row.kind, Receipt::from_stored(&row.body).map_err(Refusal::failed)?))
+    let receipt = Receipt::from_stored(&row.body).map_err(|error| {
+        let number = number(store, till, sequence);
+        tracing::error!(number, %error, "a stored receipt cannot be read");
+        Refusal::conflict(page.words.with("receipt-damaged", [("number", number.into())]))
+    })?;
+    Ok((row.kind, receipt))
 }
 
 fn title(page: &Reader, kind: &str, receipt: &Receipt) -> String {

@@ -71,7 +71,8 @@ async fn copy_of(page: &Keeper, owner: u64) -> Answer {
             let purchases = personal_data::purchases(&page.log.reader, &card.number).await.map_err(Refusal::failed)?;
             cards.push(json!({
                 "number": card.number, "state": card.state, "purchases": purchases.found,
-                "has_older_purchases": purchases.found.len() == RECEIPTS_MAX, "damaged_receipts": purchases.damaged,
+                "has_older_purchases": purchases.found.len() == RECEIPTS_MAX,
+                "damaged_receipts": purchases.damaged.len(),
             }));
         }
         let changes = personal_data::changes(&page.log.reader, record.owner).await.map_err(Refusal::failed)?;
