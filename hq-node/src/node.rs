@@ -1,6 +1,7 @@
 //! A running head office, started and stopped through one handle that works on every thread.
 
 use std::net::SocketAddr;
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,7 +15,7 @@ use link::transport::Acceptor;
 use link::trust::browsers::BrowserCertificate;
 use link::trust::{self, authority::Authority};
 use migrations::ServerMigrator;
-use migrations::database::Database;
+use migrations::database::{Database, Location, RESTORE_ADVICE};
 use processing::keeper::Door;
 use processing::machine::root::Root;
 use program::feature::Feature;
@@ -67,6 +68,7 @@ impl HqNode {
         std::fs::create_dir_all(data)
             .with_context(|| format!("the data folder {} cannot be created", data.display()))?;
         let at = settings.location()?;
+        refuse_emptied(&at, data)?;
         let database = Database::open::<ServerMigrator>(&at)
             .await
             .with_context(|| format!("the database {at} cannot be opened"))?;
@@ -219,4 +221,14 @@ impl HqNode {
             tracing::warn!(error = %error, "the database was not closed in order");
         }
     }
+}
+
+/// SQLite takes an empty file for a new database. The keys are made after the database, so they show that it is not new.
+fn refuse_emptied(database: &Location, data: &Path) -> anyhow::Result<()> {
+    let Location::File(file) = database else { return Ok(()) };
+    let is_empty = file.metadata().is_ok_and(|file| file.len() == 0);
+    if is_empty && data.join(trust::FOLDER).exists() {
+        anyhow::bail!("the database {database} is empty, although this head office has run before. {RESTORE_ADVICE}");
+    }
+    Ok(())
 }

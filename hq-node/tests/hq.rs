@@ -6,6 +6,8 @@
 mod accounts;
 #[path = "hq/cluster.rs"]
 mod cluster;
+#[path = "hq/damage.rs"]
+mod damage;
 #[path = "hq/export.rs"]
 mod export;
 #[path = "hq/intake.rs"]

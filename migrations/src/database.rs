@@ -34,6 +34,9 @@ const MIGRATE_LEASE: Duration = Duration::from_secs(10);
 const MIGRATE_WITHIN: Duration = Duration::from_secs(120);
 const MIGRATE_LOOKS: Duration = Duration::from_millis(200);
 
+/// What an operator is told to do about a server's damaged database.
+pub const RESTORE_ADVICE: &str = "Delete nothing, and restore the newest backup: see \"Restore\" in BACKUPS.md";
+
 /// Limits the connections to a SQLite file. Each has a thread, a cache of pages and a copy of the schema.
 #[derive(Clone, Copy, Debug)]
 pub struct PoolSize {
@@ -100,7 +103,7 @@ pub struct Database {
 impl Database {
     pub async fn open<M: NodeSchema>(at: &Location) -> Result<Database, DbErr> {
         match at {
-            Location::File(file) => Database::open_sqlite::<M>(file).await,
+            Location::File(file) => Database::open_sqlite::<M>(file).await.map_err(explain_damage),
             Location::Postgres(url) => Database::open_postgres::<M>(url, POSTGRES_CONNECTIONS_MAX).await,
         }
     }
@@ -110,12 +113,12 @@ impl Database {
     pub async fn open_beside<M: NodeSchema>(at: &Location) -> Result<Database, DbErr> {
         let pool = match at {
             Location::File(file) if !file.is_file() => return Database::open::<M>(at).await,
-            Location::File(file) => connect_file::<M>(file, WRITER).await?,
+            Location::File(file) => connect_file::<M>(file, WRITER).await.map_err(explain_damage)?,
             Location::Postgres(url) => connect(postgres(url, 1)).await?,
         };
         let upgraded = Database::require_upgraded::<M>(&pool).await;
         pool.close().await?;
-        upgraded?;
+        upgraded.map_err(explain_damage)?;
         Database::open::<M>(at).await
     }
 
@@ -209,6 +212,15 @@ fn explain_unknown_step(error: DbErr) -> DbErr {
             DbErr::Custom(advice.to_owned())
         }
         other => other,
+    }
+}
+
+/// Replaces SQLite's errors about a cut or overwritten file with advice.
+fn explain_damage(error: DbErr) -> DbErr {
+    let text = error.to_string();
+    match ["database disk image is malformed", "file is not a database"].into_iter().find(|sign| text.contains(sign)) {
+        Some(sign) => DbErr::Custom(format!("it is damaged ({sign}). {RESTORE_ADVICE}")),
+        None => error,
     }
 }
 

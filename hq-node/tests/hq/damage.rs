@@ -1,0 +1,33 @@
+//! A head office whose database file was damaged while it was stopped.
+
+use hq_node::node::HqNode;
+use hq_node::settings::Settings;
+
+#[actix::test]
+async fn a_cut_or_emptied_database_is_refused_with_advice_and_left_as_it_is() {
+    let folder = tempfile::tempdir().unwrap();
+    let settings_for = |data: &str| {
+        let file = folder.path().join("hq.toml");
+        std::fs::write(&file, format!("data = {:?}\nlisten = \"127.0.0.1:0\"", folder.path().join(data))).unwrap();
+        Settings::read(&file, &hq_node::features::all()).unwrap()
+    };
+    let node = HqNode::start(settings_for("whole")).await.unwrap();
+    let copy = folder.path().join("copy.sqlite");
+    migrations::backup::copy_database(&node.database().writer, &copy).await.unwrap();
+    node.shutdown().await;
+    let whole = std::fs::read(copy).unwrap();
+
+    for (name, bytes, cause) in [
+        ("emptied", &whole[..0], "is empty, although"),
+        ("cut", &whole[..whole.len() / 2], "is damaged"),
+        ("overwritten", &whole[1000..], "is damaged"),
+    ] {
+        let settings = settings_for(name);
+        let file = settings.data.join("hq.sqlite");
+        std::fs::create_dir_all(settings.data.join(link::trust::FOLDER)).unwrap();
+        std::fs::write(&file, bytes).unwrap();
+        let error = format!("{:#}", HqNode::start(settings).await.err().expect("it does not start"));
+        assert!(error.contains(cause) && error.contains("restore the newest backup"), "{name}: {error}");
+        assert!(std::fs::read(&file).unwrap() == bytes, "{name}");
+    }
+}
