@@ -1,7 +1,7 @@
-//! How much the tests cover. The short run picks a part that changes with every commit; the long run does everything.
+//! How much the tests cover. The short run does the same part on every commit; the long run does everything.
 //!
 //! `OPENSTORE_TEST_LONG=1` selects the long run. `OPENSTORE_TEST_SEED` is the first seed of all random tests;
-//! `tests/run` derives it from the commit. A failure names its seed.
+//! it is 1 unless `tests/run long` draws another. A failure names its seed.
 
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
