@@ -31,6 +31,7 @@ const TOP_LEVEL: &[&str] = &[
     "migrations",
     "tests",
     "deploy",
+    "docs",
 ];
 
 /// Fail with all findings at once, so that they can be fixed in one go.

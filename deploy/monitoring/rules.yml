@@ -1,4 +1,4 @@
-# Prometheus rules for a scrape job named "openstore"; see ../OPERATIONS.md.
+# Prometheus rules for a scrape job named "openstore"; see docs/guides/operations.md.
 groups:
   - name: openstore
     rules:

@@ -35,7 +35,8 @@ const MIGRATE_WITHIN: Duration = Duration::from_secs(120);
 const MIGRATE_LOOKS: Duration = Duration::from_millis(200);
 
 /// What an operator is told to do about a server's damaged database.
-pub const RESTORE_ADVICE: &str = "Delete nothing, and restore the newest backup: see \"Restore\" in BACKUPS.md";
+pub const RESTORE_ADVICE: &str =
+    "Delete nothing, and restore the newest backup: see \"Restore\" in docs/guides/backups.md";
 
 /// Limits the connections to a SQLite file. Each has a thread, a cache of pages and a copy of the schema.
 #[derive(Clone, Copy, Debug)]
@@ -206,7 +207,8 @@ async fn pending_steps<M: NodeSchema>(pool: &DatabaseConnection) -> Result<usize
 
 /// The library reports a step of a later version as a missing file.
 fn explain_unknown_step(error: DbErr) -> DbErr {
-    let advice = "it is from a later version: install that version, or see \"Upgrade and go back\" in OPERATIONS.md";
+    let advice =
+        "it is from a later version: install that version, or see \"Upgrade and go back\" in docs/guides/operations.md";
     match error {
         DbErr::Custom(text) if text.contains("has been applied but its file is missing") => {
             DbErr::Custom(advice.to_owned())

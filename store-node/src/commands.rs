@@ -60,7 +60,7 @@ pub enum MachineCommand {
     Backup(backup::Backup),
     /// Restore a copy while this machine's nodes are stopped.
     Restore(backup::Restore),
-    /// Run a till script (deploy/TILL-SCRIPT.md).
+    /// Run a till script (docs/reference/till-script.md).
     Replay(replay::Arguments),
 }
 

@@ -3,7 +3,7 @@
 use data_encoding::HEXLOWER;
 use link::frame::Frame;
 
-const PROTOCOL: &str = include_str!("../../deploy/PROTOCOL.md");
+const PROTOCOL: &str = include_str!("../../docs/reference/protocol.md");
 const PREAMBLE_BYTES: usize = 16;
 const FLAGS_AT: usize = 4;
 const HEADER_LENGTH_AT: usize = 6;

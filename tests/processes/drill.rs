@@ -1,4 +1,4 @@
-//! Follows `deploy/BACKUPS.md` after the loss of a machine, with the commands given there, while a till sells.
+//! Follows `docs/guides/backups.md` after the loss of a machine, with the commands given there, while a till sells.
 
 use std::path::Path;
 

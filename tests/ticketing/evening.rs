@@ -47,7 +47,7 @@ async fn read_paper(folder: &Path, number: u32) -> String {
     .await
 }
 
-/// By the format in `deploy/TICKETS.md`, without any code of the product.
+/// By the format in `docs/guides/tickets.md`, without any code of the product.
 fn is_genuine(code: &str, keys: &[String], folder: &Path) -> bool {
     let bytes = BASE32_NOPAD.decode(&code.as_bytes()[3..]).expect("Base32");
     let key = keys.iter().find(|key| key.starts_with(&HEXLOWER.encode(&bytes[..4]))).expect("its key is published");

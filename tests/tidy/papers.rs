@@ -46,14 +46,16 @@ fn every_error_code_has_its_page_and_back() {
     let pages: BTreeSet<String> = files()
         .iter()
         .map(|path| relative(path))
-        .filter_map(|path| Some(path.strip_prefix("deploy/errors/")?.strip_suffix(".md")?.to_owned()))
+        .filter_map(|path| Some(path.strip_prefix("docs/reference/errors/")?.strip_suffix(".md")?.to_uppercase()))
         .filter(|name| name != "README")
         .collect();
     let unexplained = used.iter().filter(|(code, _)| !pages.contains(*code)).map(|(code, place)| {
-        format!("{place}: {code} has no page; write deploy/errors/{code}.md: what is seen, why, what to do")
+        let file = code.to_lowercase();
+        format!("{place}: {code} has no page; write docs/reference/errors/{file}.md: what is seen, why, what to do")
     });
     let unused = pages.iter().filter(|page| !used.contains_key(*page)).map(|page| {
-        format!("deploy/errors/{page}.md: no code uses {page}; take the page out or name it after the code it explains")
+        let file = page.to_lowercase();
+        format!("docs/reference/errors/{file}.md: no code uses {page}; remove the page or name it after its code")
     });
     none(unexplained.chain(unused));
 }

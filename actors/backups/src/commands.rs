@@ -104,7 +104,8 @@ pub async fn restore(machine: &Machine, from: &Path, whole_till: WholeTill) -> a
             let source = if dump.exists() { dump.display().to_string() } else { "your own dump or archive".to_owned() };
             let then = if node.name == HEAD_OFFICE { ", then run `hq-node accounts restored`" } else { "" };
             lines.push(format!(
-                "NOT DONE YET: before the start, restore the database {database} from {source} as BACKUPS.md says{then}"
+                "NOT DONE YET: before the start, restore the database {database} from {source} as \
+                 docs/guides/backups.md says{then}"
             ));
         }
     }

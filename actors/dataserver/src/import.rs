@@ -1,4 +1,4 @@
-//! Imports of items and cashiers, as `deploy/IMPORT.md` describes them.
+//! Imports of items and cashiers, as `docs/guides/import.md` describes them.
 //!
 //! A file is read once. Its rows are compared with the stored ones, which gives a report for people (`view`) and a list
 //! of edits on disk (`plan`). The publisher applies the edits block by block and keeps them (`history`); undo applies

@@ -110,7 +110,7 @@ impl std::fmt::Display for SettingsKey {
 #[rtype(result = "Result<Published, PublishError>")]
 pub struct PutTillSettings {
     pub key: SettingsKey,
-    /// In the format of `deploy/TILL-SETTINGS.md`.
+    /// In the format of `docs/reference/till-settings.md`.
     pub json: String,
 }
 

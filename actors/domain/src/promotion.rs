@@ -1,7 +1,8 @@
 //! Promotions: one engine for tills, stores and the head office.
 //!
 //! A [`Promotion`] names goods, a [`Condition`] and an [`Offer`]. [`Rules::apply`] says what comes off each line of a
-//! [`Basket`], and what became of every promotion that was considered. `deploy/PROMOTIONS.md` has the rules of conflict.
+//! [`Basket`], and what became of every promotion that was considered. `docs/guides/promotions.md` has the rules
+//! of conflict.
 //!
 //! Invariants:
 //! - PR-1 What comes off a line never takes it below its least price, or below zero.

@@ -57,7 +57,7 @@ impl TryFrom<BTreeMap<String, PartnerSettings>> for Settings {
     }
 }
 
-/// Described for operators in `deploy/EXCHANGE.md`. Not `Debug`, because it holds passwords.
+/// Described for operators in `docs/guides/exchange.md`. Not `Debug`, because it holds passwords.
 #[derive(Clone, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "a table [exchange.NAME]")]
 pub struct PartnerSettings {

@@ -1,7 +1,7 @@
 //! The transit database: SQLite or PostgreSQL tables that OpenStore shares with a back-office.
 //!
-//! The tables are OpenStore's own, described in `deploy/exchange/transit.md`. A connection lasts one round, so the
-//! partner may replace or lock the database in between.
+//! The tables are OpenStore's own, described in `docs/reference/exchange/transit.md`. A connection lasts one round,
+//! so the partner may replace or lock the database in between.
 
 mod packages;
 mod schema;

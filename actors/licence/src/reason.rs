@@ -41,7 +41,7 @@ pub enum Reason {
 }
 
 impl Reason {
-    /// Names the reason's page in `deploy/errors`.
+    /// Names the reason's page in `docs/reference/errors`.
     pub fn code(self) -> &'static str {
         self.entry().0
     }

@@ -2,7 +2,7 @@
 //! same position with the same hash have the same documents.
 //!
 //! `chain(n) = first 16 bytes of SHA-256( chain(n-1) ‖ n as u64 little-endian ‖ id ‖ SHA-256(body) )`, `chain(0)` =
-//! zeros. Specified in `deploy/PROTOCOL.md`.
+//! zeros. Specified in `docs/reference/protocol.md`.
 
 use sea_orm::DbErr;
 use sha2::{Digest, Sha256};

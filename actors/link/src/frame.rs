@@ -1,4 +1,4 @@
-//! Frames: what one message of a transport carries. The bytes are specified in `deploy/PROTOCOL.md`.
+//! Frames: what one message of a transport carries. The bytes are specified in `docs/reference/protocol.md`.
 //!
 //! A frame is a fixed preamble of 16 bytes, a header whose fields follow one another in bincode's legacy layout (fixed
 //! little-endian integers, lengths as u64), and a body. Sizes are checked before anything is allocated; a CRC32C over

@@ -1,4 +1,4 @@
-//! The signed QR code of a ticket. The format is described in `deploy/TICKETS.md`.
+//! The signed QR code of a ticket. The format is described in `docs/guides/tickets.md`.
 //!
 //! It is Base32, because a scanner that acts as a keyboard gets letters and digits through any layout.
 

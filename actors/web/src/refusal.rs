@@ -1,4 +1,4 @@
-//! Refusals: one sentence a person can act on, a code that has a page in `deploy/errors/`, and no internals.
+//! Refusals: one sentence a person can act on, a code that has a page in `docs/reference/errors/`, and no internals.
 
 use std::fmt;
 

@@ -35,7 +35,7 @@ fn no_two_actions_of_a_place_share_a_name_a_key_or_a_word() {
 
 #[test]
 fn the_manual_lists_every_action_that_a_key_can_be_bound_to() {
-    let (_, listed) = include_str!("../../../deploy/TILL-SETTINGS.md").split_once("\nActions: ").unwrap();
+    let (_, listed) = include_str!("../../../docs/reference/till-settings.md").split_once("\nActions: ").unwrap();
     let listed: BTreeSet<_> = listed.split("\n\n").next().unwrap().split('`').skip(1).step_by(2).collect();
     assert_eq!(listed, actions::ALL.iter().map(|known| known.name).collect());
 }

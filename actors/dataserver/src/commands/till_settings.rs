@@ -14,7 +14,7 @@ use crate::{browse, sections};
 
 #[derive(Debug, Subcommand)]
 pub enum What {
-    /// Set a section from a JSON file; see deploy/TILL-SETTINGS.md.
+    /// Set a section from a JSON file; see docs/reference/till-settings.md.
     Put {
         /// roles, cash, sale, limits, tax, quick_keys, bindings, receipt_text, loyalty or scales.
         section: String,

@@ -165,7 +165,7 @@ fn an_unknown_field_is_refused_by_name_at_any_depth() {
     }
 }
 
-const PAGE: &str = include_str!("../../../../deploy/TILL-SETTINGS.md");
+const PAGE: &str = include_str!("../../../../docs/reference/till-settings.md");
 
 fn part_of(section: &str) -> &'static str {
     PAGE.split_once(&format!("\n## {section}\n")).unwrap().1.split("\n## ").next().unwrap()

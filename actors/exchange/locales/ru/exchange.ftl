@@ -8,7 +8,7 @@ exchange-done-skip = Запись убрана из очереди.
 exchange-refused = Не выполнено: { $reason }
 
 partners-title = Внешние учётные системы
-partners-none = Обмен не настроен. Добавьте раздел [exchange.NAME] в настройки этого сервера: см. EXCHANGE.md.
+partners-none = Обмен не настроен. Добавьте раздел [exchange.NAME] в настройки этого сервера: см. docs/guides/exchange.md.
 partner-title = Обмен с { $partner }
 partner-unknown = В настройках нет такой системы.
 partner-name = Система

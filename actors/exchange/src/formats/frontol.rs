@@ -42,7 +42,7 @@ const RATES_OF_1C: [&str; 12] = ["20", "10", "none", "0", "18", "20", "5", "7", 
 /// The tax group of any other rate is this plus its [`VatRate::number`].
 const OTHER_RATES_FROM: u32 = 10_000;
 
-/// The options, as `deploy/exchange/frontol.md` describes them.
+/// The options, as `docs/reference/exchange/frontol.md` describes them.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Frontol {

@@ -27,7 +27,7 @@ pub const CSV: Kind = Kind { name: "csv", make: |options| Ok(Arc::new(Csv(Mappin
 pub const JSON: Kind =
     Kind { name: "json", make: |options| Ok(Arc::new(json::Json(Mapping::new(options)?))), routes: Vec::new };
 
-/// The options, as `deploy/exchange/csv-json.md` describes them.
+/// The options, as `docs/reference/exchange/csv-json.md` describes them.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Mapping {

@@ -4,7 +4,7 @@
 //! not matter. The key of a row puts it into one of 1,024 buckets, each with a sum of its own. Removed rows are not
 //! counted, because a till keeps no tombstones. Only digests of the same version are compared.
 //!
-//! Specified in `deploy/PROTOCOL.md`.
+//! Specified in `docs/reference/protocol.md`.
 
 use std::collections::BTreeMap;
 

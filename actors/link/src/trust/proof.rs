@@ -1,4 +1,4 @@
-//! The texts that are signed in the handshake. Pure functions; the bytes are specified in `deploy/PROTOCOL.md`.
+//! The texts that are signed in the handshake. Pure functions; the bytes are specified in `docs/reference/protocol.md`.
 //!
 //! Each text begins with its purpose and a zero byte, and contains a fresh nonce from the other side, so a signature
 //! cannot be replayed on another connection or for another purpose.

@@ -1,4 +1,4 @@
-//! The bytes of `deploy/PROTOCOL.md`, and that nothing else passes for a frame.
+//! The bytes of `docs/reference/protocol.md`, and that nothing else passes for a frame.
 
 use domain::ids::{StoreId, TillId};
 use link::apply::PeerRole;
@@ -14,7 +14,7 @@ use link::trust::proof;
 use proptest::prelude::*;
 use uuid::Uuid;
 
-const PROTOCOL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/PROTOCOL.md");
+const PROTOCOL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/protocol.md");
 
 fn document(sequence: u64, body: &[u8]) -> Numbered {
     let id = Uuid::from_u128(0x0192_0000_0000_7000_8000_0000_0000_0000 + u128::from(sequence));
@@ -128,7 +128,7 @@ fn from_hex(text: &str) -> Vec<u8> {
 fn written(name: &str) -> String {
     let page = std::fs::read_to_string(PROTOCOL).unwrap();
     let line = page.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
-    line.unwrap_or_else(|| panic!("PROTOCOL.md has no vector \"{name}\"")).trim().to_owned()
+    line.unwrap_or_else(|| panic!("docs/reference/protocol.md has no vector \"{name}\"")).trim().to_owned()
 }
 
 #[test]

@@ -18,7 +18,7 @@ pub struct CheckLicence {
 pub struct LicenceNotice {
     /// For example `no-seat`.
     pub reason: String,
-    /// Names the reason's page in `deploy/errors`.
+    /// Names the reason's page in `docs/reference/errors`.
     pub code: String,
     /// Of grace, including today.
     pub days_left: Option<u32>,

@@ -136,7 +136,7 @@ pub struct Bindings {
     pub bindings: BTreeMap<String, String>,
 }
 
-/// The layout of printed receipts. The template syntax is in `deploy/RECEIPT-TEMPLATE.md`.
+/// The layout of printed receipts. The template syntax is in `docs/reference/receipt-template.md`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ReceiptText {

@@ -16,7 +16,7 @@ const ROWS_PER_BLOCK: usize = 5_000;
 
 #[derive(Debug, clap::Args)]
 pub struct Import {
-    /// CSV, XLSX or XLS; see deploy/IMPORT.md.
+    /// CSV, XLSX or XLS; see docs/guides/import.md.
     file: PathBuf,
     /// Only show what would change. Works while the head office runs.
     #[arg(long)]

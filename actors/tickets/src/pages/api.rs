@@ -1,4 +1,4 @@
-//! The interface for web sites and agents, described in `deploy/TICKETS.md`.
+//! The interface for web sites and agents, described in `docs/guides/tickets.md`.
 
 use actix_web::http::header::AUTHORIZATION;
 use actix_web::web::{Data, Path};

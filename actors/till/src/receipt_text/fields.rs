@@ -164,7 +164,7 @@ fn proof(tender: &Tender, part: fn(&Proof) -> String) -> String {
     tender.proof.as_ref().map(part).unwrap_or_default()
 }
 
-/// Every field, as listed in `deploy/RECEIPT-TEMPLATE.md`.
+/// Every field, as listed in `docs/reference/receipt-template.md`.
 pub(super) static FIELDS: &[(&str, Field)] = &[
     ("store", Field::Receipt(|s| s.receipt.store.to_string())),
     ("business", Field::Receipt(|s| s.paper.business_name(&s.receipt.store))),

@@ -1,4 +1,4 @@
-//! Parses receipt templates: one row, rule or command per line. The syntax is in `deploy/RECEIPT-TEMPLATE.md`.
+//! Parses receipt templates: one row, rule or command per line. The syntax is in `docs/reference/receipt-template.md`.
 //!
 //! Names and blocks are resolved here, so rendering a parsed template cannot fail.
 
@@ -48,7 +48,7 @@ pub struct TemplateError {
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Problem {
-    #[error("\"{0}\" is not a field of a receipt: deploy/RECEIPT-TEMPLATE.md lists the fields")]
+    #[error("\"{0}\" is not a field of a receipt: docs/reference/receipt-template.md lists the fields")]
     NoField(String),
     #[error("{{{field}}} can only be used between {lists} and @end")]
     OutsideList { field: &'static str, lists: String },

@@ -1,4 +1,4 @@
-//! Rules of `deploy/TILL-SETTINGS.md`: each right, the limits of roles, the default rate and printing.
+//! Rules of `docs/reference/till-settings.md`: each right, the limits of roles, the default rate and printing.
 
 use chrono::TimeDelta;
 use domain::ids::ItemCode;

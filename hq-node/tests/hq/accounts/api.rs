@@ -440,9 +440,9 @@ async fn the_description_has_every_path_and_every_code() {
     let codes = &described["components"]["schemas"]["Refusal"]["properties"]["code"]["enum"];
     let known: Vec<&str> = ApiErrorKind::ALL.iter().map(|kind| kind.code()).collect();
     assert_eq!(*codes, serde_json::json!(known));
-    let paper = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/ACCOUNTS.md")).unwrap();
+    let paper = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/guides/accounts.md")).unwrap();
     for code in known {
-        assert!(paper.contains(&format!("`{code}`")), "deploy/ACCOUNTS.md does not explain {code}");
+        assert!(paper.contains(&format!("`{code}`")), "docs/guides/accounts.md does not explain {code}");
     }
     office.node.shutdown().await;
 }

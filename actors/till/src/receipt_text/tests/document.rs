@@ -4,7 +4,7 @@ use super::super::fields::{FIELDS, List};
 use super::super::{built_in, check};
 use super::LANGUAGES;
 
-const DOCUMENT: &str = include_str!("../../../../../deploy/RECEIPT-TEMPLATE.md");
+const DOCUMENT: &str = include_str!("../../../../../docs/reference/receipt-template.md");
 
 #[test]
 fn the_document_has_every_field_and_command() {

@@ -21,12 +21,12 @@ fn errors_of_templates_are_sentences() {
     for (template, sentence) in [
         (
             "{total}\n{colour}",
-            "line 2: \"colour\" is not a field of a receipt: deploy/RECEIPT-TEMPLATE.md lists the fields",
+            "line 2: \"colour\" is not a field of a receipt: docs/reference/receipt-template.md lists the fields",
         ),
-        ("{}", "line 1: \"\" is not a field of a receipt: deploy/RECEIPT-TEMPLATE.md lists the fields"),
+        ("{}", "line 1: \"\" is not a field of a receipt: docs/reference/receipt-template.md lists the fields"),
         (
             "@if weather\n@end",
-            "line 1: \"weather\" is not a field of a receipt: deploy/RECEIPT-TEMPLATE.md lists the fields",
+            "line 1: \"weather\" is not a field of a receipt: docs/reference/receipt-template.md lists the fields",
         ),
         ("{line.name}", "line 1: {line.name} can only be used between @lines or @all_lines and @end"),
         ("@vat\n{tender.name}\n@end", "line 2: {tender.name} can only be used between @tenders and @end"),
