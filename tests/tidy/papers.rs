@@ -12,11 +12,12 @@ use super::source::{files, relative, root, sources};
 
 #[test]
 fn the_code_map_names_every_crate() {
-    let readme = fs::read_to_string(root().join("README.md")).unwrap_or_default();
+    const PAGE: &str = "docs/internals/architecture.md";
+    let page = fs::read_to_string(root().join(PAGE)).unwrap_or_default();
     none(manifests().into_iter().filter_map(|manifest| {
         let last = Path::new(&manifest.folder).file_name()?.to_str()?.to_owned();
-        let named = readme.contains(&manifest.folder) || readme.contains(&format!("{last}/"));
-        (!named).then(|| format!("README.md: the code map does not name {}; say in a line what it is", manifest.folder))
+        let named = page.contains(&manifest.folder) || page.contains(&format!("{last}/"));
+        (!named).then(|| format!("{PAGE}: the code map does not name {}; say in a line what it is", manifest.folder))
     }));
 }
 
