@@ -17,6 +17,7 @@ mod parsers;
 mod poslog;
 mod processes;
 mod promoting;
+mod public_interface;
 mod random_shifts;
 mod restoring;
 mod sandbox;

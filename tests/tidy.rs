@@ -5,7 +5,7 @@
 mod links;
 mod manifests;
 mod papers;
-mod source;
+pub(crate) mod source;
 mod texts;
 
 use std::path::Path;
